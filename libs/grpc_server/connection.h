@@ -24,7 +24,7 @@ class Connection final : private net::BufferHolder,
   ~Connection() override;
 
   // For the server.
-  std::uint64_t number = 0;
+  std::uint64_t serial = 0;
   void start();
   bool end_iteration();  // false: it is closed, and will not use the server again
   void sweep();

@@ -21,27 +21,27 @@ GrpcServer::GrpcServer(runtime::Loop& loop, GrpcServerOptions options, OnCall on
       read_buffer_(kReadBytes) {
   if (options.idle_max.count() == 0) return;
   sweep_timer_ = loop.every(options.idle_max / Connection::kIdleSweeps, [this] {
-    for (const auto& [number, connection] : connections_) connection->sweep();
+    for (const auto& [serial, connection] : connections_) connection->sweep();
   });
 }
 
 GrpcServer::~GrpcServer() {
   go_away();
   on_iteration_end();
-  for (const auto& [number, connection] : connections_) connection->close("the server shuts down");
+  for (const auto& [serial, connection] : connections_) connection->close("the server shuts down");
   while (!touched_.empty()) on_iteration_end();
   loop_.unschedule(*this);
 }
 
 void GrpcServer::adopt(std::unique_ptr<net::ByteStream> stream, net::HostPort peer) {
   const auto connection = std::make_shared<Connection>(*this, std::move(stream), std::move(peer));
-  connection->number = ++adopted_;
-  connections_.emplace(connection->number, connection);
+  connection->serial = ++adopted_;
+  connections_.emplace(connection->serial, connection);
   connection->start();
 }
 
 void GrpcServer::go_away() {
-  for (const auto& [number, connection] : connections_) connection->go_away();
+  for (const auto& [serial, connection] : connections_) connection->go_away();
 }
 
 void GrpcServer::touch(std::shared_ptr<Connection> connection) {
@@ -52,7 +52,7 @@ void GrpcServer::touch(std::shared_ptr<Connection> connection) {
 void GrpcServer::on_iteration_end() {
   iteration_budget_.end_iteration();
   for (const auto& connection : std::exchange(touched_, {})) {
-    if (!connection->end_iteration()) connections_.erase(connection->number);
+    if (!connection->end_iteration()) connections_.erase(connection->serial);
   }
 }
 
