@@ -40,7 +40,7 @@ class SteppedClock final : public Clock {
 
 class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
  public:
-  GroupRig() : shard("group-test"), config_file_(io::posix_file_system(), shard, {}) {
+  GroupRig() : shard("group-test") {
     std::string text = (std::filesystem::path(::testing::TempDir()) / "group_rig_XXXXXX").string();
     if (::mkdtemp(text.data()) == nullptr) throw std::runtime_error("mkdtemp " + text);
     directory_ = text;
