@@ -62,7 +62,7 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
       forwarder_.emplace(rig_.context(), rig_.shard, *route_, serve(), [this] { ++sent_away_; });
       net::ConnectionHandler& handler = *this;
       server_.emplace(rig_.shard, handler, net::RemotingServerOptions{});
-      rig_.context().connections.add(*server_);
+      connections_.add(*server_);
       address_ = "127.0.0.1:" + std::to_string(server_->listen("127.0.0.1", 0).value());
       client_.emplace(rig_.shard, nullptr);
     });
@@ -185,10 +185,11 @@ class LeaderForwarderTest : public ::testing::Test, private net::ConnectionHandl
 
   // Shard only.
   const remoting::ExchangeHooks hooks_{
-      [this](net::ConnectionId id) { return rig_.context().connections.find(id); },
+      [this](net::ConnectionId id) { return connections_.find(id); },
       [](const remoting::Answered&) {}, system_clock()};
   std::string leader_address_, address_;
   std::optional<LeaderRoute> route_;
+  ConnectionDirectory connections_;
   std::optional<LeaderForwarder> forwarder_;
   std::optional<net::RemotingServer> server_;
   std::optional<net::RemotingClient> client_;
