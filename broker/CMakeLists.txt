@@ -6,8 +6,6 @@ target_include_directories(gantry_wire_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BINA
 target_link_libraries(gantry_wire_proto PUBLIC protobuf::libprotobuf)
 
 set(GANTRY_UNITY_FILES_MAX ${GANTRY_UNITY_FILES_LARGE})  # each unit pays again for the templates of the storage engine
-gantry_precompile(NAME gantry_broker_headers HEADERS ${GANTRY_COMMON_HEADERS} <ranges> <storage/storage.h> <tier/history.h>
-                  LINK gantry_storage gantry_tier)
 gantry_library(NAME broker_app
   SRCS
     app.cc
