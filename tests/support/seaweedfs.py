@@ -38,8 +38,12 @@ def start(work, processes, free_port=ports.reserve_block, volume_mb=64, address=
     if tls:
         create += ["--cacert", tls[1]]
     deadline = time.monotonic() + START_SECONDS
-    while subprocess.run([*create, f"{url}/backups"], capture_output=True).returncode != 0:
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"SeaweedFS has no bucket after {START_SECONDS} s")
-        time.sleep(0.1)
+    # The bucket can be created before a volume server has joined, and until then a write hangs.
+    probe = f"{url}/backups/probe"
+    write = ["-d", "x" * 4096, "-H", "content-type: text/plain", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", probe]
+    for request in ([f"{url}/backups"], write, ["-X", "DELETE", probe]):
+        while subprocess.run([*create, *request], capture_output=True, timeout=START_SECONDS).returncode != 0:
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"SeaweedFS has no writable bucket after {START_SECONDS} s")
+            time.sleep(0.1)
     return {"AWS_ENDPOINT_URL": url, "AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret"}
