@@ -32,7 +32,7 @@ suite_corpora() { build release fuzzers && tests/fuzz/run --replay; }
 suite_compat() { build release products && tests/compat/run; }
 suite_unit() {
   build release library_tests product_tests && GTEST_FILTER='-*_WallTime' run_ctest release -L 'unit|script' \
-    -j $(($(nproc) + 1)) # the longest one mostly waits
+    -j $(($(nproc) + 2)) # the longest three mostly wait
 }
 suite_sim() { build release raft_sim feature_sim && run_ctest release -L sim; }
 suite_processes() { build release products && tests/integration/run --tier quick; }
