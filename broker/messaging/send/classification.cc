@@ -32,6 +32,7 @@ Verdict check_level(const MessagingContext& context, std::int32_t needed,
 
 Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicConfig& topic,
                                 const ClientProperties& properties, Placement& placement) {
+  if (send.batch && properties.lite.empty() && properties.light_queues.empty()) return {};
   Target& target = placement.target;
   if (!send.batch && properties.sharding) target.type = MessageType::kFifo;
   if (state::is_retry_topic(send.topic)) {
