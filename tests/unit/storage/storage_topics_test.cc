@@ -32,6 +32,10 @@ void delete_topic(Rig& rig, const std::string& name) {
 
 // The sizes of the messages that a consumer of both queues finds.
 std::vector<std::size_t> messages(Rig& rig, const std::string& topic) {
+  // Like a consumer, wait while the background repair checks queues whose files were removed.
+  for (bool is_repairing = true; is_repairing;) {
+    rig.on_shard([&] { is_repairing = rig.storage->queue_repair().is_running(); });
+  }
   std::vector<std::size_t> sizes;
   rig.on_shard([&] {
     for (const std::int32_t id : rig.storage->queues().queue_ids(topic)) {
