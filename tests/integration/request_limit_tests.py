@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import re
+import select
 import socket
 import struct
 import time
@@ -230,12 +231,14 @@ def crowded_pulls(context):
 
         def is_turned_away():
             with contextlib.ExitStack() as deaf, contextlib.suppress(ConnectionError, EOFError, TimeoutError):
-                for _ in range(100):
-                    deaf.enter_context(broker.connect()).send_bytes(request)
-                # The queue grows however slowly the filters are parsed: more pulls join it than are served meanwhile.
+                served, sent = select.poll(), 0
                 for _ in range(120):
-                    for _ in range(4):
-                        deaf.enter_context(broker.connect()).send_bytes(request)
+                    # Two pulls join the queue for each that is served, so it grows however slowly this loop runs.
+                    for _ in range(100 + 2 * len(served.poll(0)) - sent):
+                        client = deaf.enter_context(broker.connect())
+                        client.send_bytes(request)
+                        served.register(client.socket, select.POLLIN)
+                        sent += 1
                     greedy = deaf.enter_context(broker.connect())
                     greedy.send_bytes(with_large_filter + remoting.encode_json(9999, {}))
                     answer = greedy.read_frame()
