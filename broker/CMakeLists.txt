@@ -50,6 +50,7 @@ gantry_library(NAME broker_app
     control/site/site.cc
     control/site/site_commands.cc
     control/site/site_peers.cc
+    control/site/site_repair.cc
     control/site/site_rules.cc
     control/site/site_status.cc
     control/site/surplus.cc

@@ -87,4 +87,17 @@ struct FeedRange {
   }
 };
 
+// With these fields, 290025 needs no feed, and reads the first records in [from, to) for a repair.
+// The response has the same fields, and the records as its body. It has no body if there are none.
+struct RepairRange {
+  std::string era{};  // the id of the sender's era
+  std::int64_t from = 0, to = 0;
+
+  static void fields(auto& f, auto& t) {
+    f.must("era", t.era);
+    f.must("from", t.from);
+    f.must("to", t.to);
+  }
+};
+
 }  // namespace gantry::protocol

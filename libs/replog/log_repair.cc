@@ -18,6 +18,7 @@ constexpr std::int64_t kRequestAgainUs = 1'000'000, kCheckAgainUs = 10'000'000,
                        kTransferAgainUs = 60'000'000;
 // Further reports and ranges are dropped. Their readers wait, and report them again.
 constexpr std::size_t kSuspectsMax = 64, kDamagedRangesMax = 100'000;
+constexpr const char* kOtherSite = "the other site";  // in place of a member's id
 
 }  // namespace
 
@@ -116,6 +117,7 @@ void LogRepair::step() {
   } else if (!is_writing_) {
     // This member is asked too, because a read error may have passed.
     for (const raft::Member& member : replica_.core().membership().members) ask(member.id);
+    if (ask_other_site) ask(kOtherSite);
   }
 }
 
@@ -132,6 +134,7 @@ void LogRepair::ask(const raft::MemberId& member) {
   if (next == damage_.end()) next = std::ranges::find_if(damage_, is_due);
   if (next == damage_.end()) return;
   source = {next->first, now_us + kRequestAgainUs};
+  if (member == kOtherSite) return ask_other_site(next->second.from, next->first);
   send(member, {RepairMessage::Kind::kRequest, next->second.from, next->first});
 }
 
@@ -149,16 +152,37 @@ void LogRepair::receive(const raft::MemberId& sender, const RepairMessage& messa
   if (message.kind == kRequest) return serve(sender, message.from, message.to);
   if (message.kind == kRecords)
     return write(sender, {message.from, message.to, std::string(bytes)});
+  note_lack(sender, message);
+}
+
+void LogRepair::take_site_copy(CommittedLog::Records copy) {
+  if (copy.bytes.empty())
+    return note_lack(kOtherSite, {RepairMessage::Kind::kNoCopy, copy.from, copy.to});
+  write(kOtherSite, std::move(copy));
+}
+
+void LogRepair::note_lack(const raft::MemberId& source, const RepairMessage& message) {
   const auto found = damage_.find(message.to);
   if (found == damage_.end() || found->second.from != message.from) return;
   Damage& damage = found->second;
-  const bool is_new = damage.lacking.insert_or_assign(sender, clock_.steady_us()).second;
-  damage.is_trimmed_elsewhere |= message.kind == kTrimmed;
-  if (is_new && awaited(damage) == nullptr) {
+  const bool is_new = damage.lacking.insert_or_assign(source, clock_.steady_us()).second;
+  damage.is_trimmed_elsewhere |= message.kind == RepairMessage::Kind::kTrimmed;
+  if (is_new && !awaited(damage)) {
     kLog.warn("no member has a copy of the log from={} to={}", message.from.v, message.to.v);
   }
-  sources_[sender].next_request_us = 0;
+  sources_[source].next_request_us = 0;
   step();
+}
+
+void LogRepair::read_copy(LogPosition from, LogPosition to,
+                          const std::function<void(const CommittedLog::Records&)>& done) {
+  if (from < log_.begin() || from >= log_.committed()) return done({from, from, {}});
+  run(
+      from, [from, to](const CommittedLog& file) { return file.first_records(from, to); },
+      [this, from, done](const CommittedLog::Records& found) {
+        if (found.from != from) report_damage(from, from + 1);
+        done(found);
+      });
 }
 
 void LogRepair::serve(const raft::MemberId& member, LogPosition from, LogPosition to) {
@@ -168,15 +192,11 @@ void LogRepair::serve(const raft::MemberId& member, LogPosition from, LogPositio
   // Uncommitted bytes may differ from those that the member needs. It asks again.
   const bool knows_all = std::min(to, log_.end()) <= log_.committed();
   if (from >= log_.committed() || !serving_.insert(member).second) return;
-  run(
-      from, [from, to](const CommittedLog& file) { return file.first_records(from, to); },
-      [this, member, from, to, knows_all](const CommittedLog::Records& found) {
-        serving_.erase(member);
-        if (found.from != from) report_damage(from, from + 1);
-        if (!found.bytes.empty())
-          return send(member, {kRecords, found.from, found.to}, found.bytes);
-        if (knows_all) send(member, {kNoCopy, from, to});
-      });
+  read_copy(from, to, [this, member, from, to, knows_all](const CommittedLog::Records& found) {
+    serving_.erase(member);
+    if (!found.bytes.empty()) return send(member, {kRecords, found.from, found.to}, found.bytes);
+    if (knows_all) send(member, {kNoCopy, from, to});
+  });
 }
 
 void LogRepair::write(const raft::MemberId& source, CommittedLog::Records records) {
@@ -217,11 +237,15 @@ void LogRepair::transfer_leadership() {
   kLog.warn("transferring leadership, because this member's disk cannot be repaired");
 }
 
-const raft::Member* LogRepair::awaited(const Damage& damage) const {
+std::optional<std::string_view> LogRepair::awaited(const Damage& damage) const {
   const auto& members = replica_.core().membership().members;
   const auto found = std::ranges::find_if(
       members, [&](const raft::Member& member) { return !damage.lacking.contains(member.id); });
-  return found == members.end() ? nullptr : &*found;
+  if (found != members.end()) return found->address;
+  // Only the primary may give up a record.
+  if (replica_.is_standby() || (ask_other_site && !damage.lacking.contains(kOtherSite)))
+    return kOtherSite;
+  return std::nullopt;
 }
 
 bool LogRepair::is_pending(LogPosition from, LogPosition to) const {
@@ -233,7 +257,7 @@ bool LogRepair::is_pending(LogPosition from, LogPosition to) const {
   }
   // What others have trimmed is soon trimmed here, and may then be read from the bucket.
   return any_in(from, to, [&](const Damage& damage) {
-    return !damage.is_accepted && (damage.is_trimmed_elsewhere || awaited(damage) != nullptr);
+    return !damage.is_accepted && (damage.is_trimmed_elsewhere || awaited(damage));
   });
 }
 
@@ -252,7 +276,7 @@ bool LogRepair::has_accepted_loss(LogPosition from, LogPosition to) const {
 std::size_t LogRepair::accept_loss() {
   std::size_t count = 0;
   for (auto& [to, damage] : damage_) {
-    if (damage.is_accepted || awaited(damage) != nullptr) continue;
+    if (damage.is_accepted || awaited(damage)) continue;
     kLog.warn("an operator has accepted the loss of the log from={} to={}", damage.from.v, to.v);
     damage.is_accepted = true;
     ++count;
@@ -280,11 +304,11 @@ std::string LogRepair::problem() const {
   if (first == damage_.end()) return {};
   const std::string what = fmt::format("{} bytes of the log are corrupt, the first from {} to {}",
                                        damaged_bytes(), first->second.from.v, first->first.v);
-  const raft::Member* const member = awaited(first->second);
-  if (member == nullptr) return what + ", and no member has a copy";
+  const auto source = awaited(first->second);
+  if (!source) return what + ", and no member has a copy";
   if (!write_error_.empty()) return fmt::format("{}, and the repair fails: {}", what, write_error_);
   return fmt::format("{}; waiting for a copy from {}, which may be down or need an upgrade", what,
-                     member->address);
+                     *source);
 }
 
 }  // namespace gantry::replog

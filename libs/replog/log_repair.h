@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -34,6 +35,14 @@ class LogRepair {
   // and repeated reports are harmless. A report may be dropped, so repeat it while reads fail.
   void report_damage(LogPosition from, LogPosition to);
   void receive(const raft::MemberId& sender, const RepairMessage& message, std::string_view bytes);
+
+  // If this is set, the other site is one more source. Pass its response to take_site_copy(), with
+  // no bytes if it has no copy. Requests without a response are repeated.
+  std::function<void(LogPosition from, LogPosition to)> ask_other_site;
+  void take_site_copy(CommittedLog::Records copy);
+  // Reads the first valid, committed records that start in the range. There may be none.
+  void read_copy(LogPosition from, LogPosition to,
+                 const std::function<void(const CommittedLog::Records&)>& done);
 
   // Another member may still supply a part of the range.
   bool is_pending(LogPosition from, LogPosition to) const;
@@ -81,8 +90,9 @@ class LogRepair {
   void serve(const raft::MemberId& member, LogPosition from, LogPosition to);
   void write(const raft::MemberId& source, CommittedLog::Records records);
   bool any_in(LogPosition from, LogPosition to, const auto& predicate) const;
-  // A member that may have a copy; null: the range is lost.
-  const raft::Member* awaited(const Damage& damage) const;
+  void note_lack(const raft::MemberId& source, const RepairMessage& message);
+  // Names a source that may have a copy. Without one, the range is lost.
+  std::optional<std::string_view> awaited(const Damage& damage) const;
 
   Replica& replica_;
   Log& log_;

@@ -5,6 +5,7 @@ import json
 import os
 import zlib
 
+from access_tests import ADMIN, FIRST_USER, MEMBERS
 from harness.broker import pull
 from harness.console import ConsoleBrowser, shared, up
 from harness.runner import test
@@ -89,6 +90,34 @@ def switch(context):
     east.kill()
     await_findings(west, "standby-no-primary", "standby-set-missing")
     assert "broker-b loses everything" in at(west, "standby", "promote", status=2).stdout
+
+
+@test("standby-commands.with-users-and-external-addresses")
+def guarded(context):
+    checks = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS)
+    east, west = two_sites(context, *checks, linked=True, user=ADMIN)
+    admin = {"env": {**os.environ, "GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]}}
+    switch_to = ("standby", "switch", "--yes", "--to")
+    at(east, "topic", "create", "T", **admin)
+    assert gantry(west.address, *switch_to, "west", status=None).returncode != 0
+    assert east.status()["state"] == "primary"
+    gantry(west.address, *switch_to, "west", **admin)
+
+    east.link.cut()
+    west.wait("the link to fail", lambda: not west.status().get("peerState"))
+    said = at(west, *switch_to, "east", "--wait", "1s", status=1, **admin).stderr
+    assert "stopped waiting" in said and "Nothing was changed" in said, said
+    at(west, "produce", "T", "lost", **admin)
+    east.await_state("disconnected")
+    east.wait("the link to fail", lambda: not east.status().get("peerState"))
+    at(east, "standby", "promote", "--accept-loss", **admin)
+    east.link.heal()
+    file = context.work / "surplus.jsonl"
+    assert "Saved 1 messages" in gantry(west.address, "standby", "rejoin", "--save", file, **admin).stdout
+    assert gantry(west.address, "standby", "surplus", context.work / "stolen", status=None).returncode != 0
+    assert not (context.work / "stolen").exists()
+    gantry(east.address, "produce", "--file", file, **admin)
+    assert "lost" in at(east, "consume", "T", **admin).stdout
 
 
 @test("standby-commands.drill")

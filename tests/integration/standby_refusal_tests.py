@@ -80,6 +80,7 @@ def link(context):
         (290024, {"begin": "0", "end": "9", "epochs": "1,"}, b""),
         (290024, {"begin": "0", "end": "0"}, b"era=x\n"),
         (290025, {}, b""),
+        (290025, {"era": "other", "from": "0", "to": "9"}, b""),
         (290026, {"action": "switch", "to": "north"}, b""),
         (290026, {"action": "other"}, b""),
     ):

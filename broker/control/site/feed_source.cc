@@ -4,8 +4,6 @@
 #include <fmt/core.h>
 
 #include "base/bytes.h"
-#include "protocol/request_fields.h"
-#include "remoting/exchange.h"
 #include "replog/log_repair.h"
 #include "replog/site_role.h"
 
@@ -17,14 +15,6 @@ constexpr std::chrono::milliseconds kFeedPeriod{20};
 constexpr std::int64_t kFeedHeartbeatUs = 250'000;
 constexpr std::int64_t kRangeBytes = 1 << 20;
 constexpr std::size_t kPieceBytesMax = 2U << 20, kFeedRequestsMax = 64;
-
-template <class Header>
-protocol::Command response_with(const Header& header, std::string body) {
-  protocol::Command response = remoting::body_response(std::move(body));
-  protocol::FieldWriter writer(response);
-  Header::fields(writer, header);
-  return response;
-}
 
 std::unexpected<Error> feed_ended() {
   return make_error(ErrorCode::kBusy, "the feed must be opened again");

@@ -10,6 +10,8 @@
 #include "broker/control/context.h"
 #include "broker/control/site/site_rules.h"
 #include "protocol/command.h"
+#include "protocol/request_fields.h"
+#include "remoting/exchange.h"
 #include "replog/catch_up_reader.h"
 #include "storage/storage.h"
 
@@ -21,6 +23,14 @@ struct Freshness {
   std::int64_t as_of_ms = 0;  // when the primary had nothing that this member lacks; 0 if unknown
   bool is_following = false;
 };
+
+template <class Header>
+protocol::Command response_with(const Header& header, std::string body) {
+  protocol::Command response = remoting::body_response(std::move(body));
+  protocol::FieldWriter writer(response);
+  Header::fields(writer, header);
+  return response;
+}
 
 // Returns OpenFeedHeader::term_starts. It reads from the disk.
 std::string describe_term_starts(const replog::Log& log);

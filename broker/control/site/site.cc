@@ -39,11 +39,13 @@ Site::Site(BrokerContext& context, runtime::Shard& shard, storage::Storage& stor
       registrar_(registrar),
       staged_(staged),
       peers_(context, shard, registrar, own_, [this] { step_soon(); }),
-      follower_(context, shard, storage, feeds_, surplus_, fresh_, [this] { step_soon(); }) {}
+      follower_(context, shard, storage, feeds_, surplus_, fresh_, [this] { step_soon(); }),
+      repair_(context, shard, own_) {}
 
 void Site::on_started() {
   if (context_.config.site_name.empty()) return;
   started_us_ = context_.clock.steady_us();
+  repair_.start();
   if (is_standby()) fresh_.as_of_ms = storage_.log().last_store_time_ms();
   timer_ = context_.loop.every(kSitePeriod, [this] {
     step();
@@ -71,6 +73,7 @@ void Site::step() {
   is_standby() ? act_as_standby() : act_as_primary();
   describe();
   publish();
+  repair_.set_source(front(false));
   note_access_checks();
 }
 

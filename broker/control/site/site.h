@@ -9,6 +9,7 @@
 #include "broker/common/refusal.h"
 #include "broker/control/replication/raft_peers.h"
 #include "broker/control/site/feed_follower.h"
+#include "broker/control/site/site_repair.h"
 #include "broker/messaging/tier/staged_upload.h"
 
 namespace gantry::broker {
@@ -36,6 +37,7 @@ class Site final : private LifecycleListener {
   using Changed = std::function<void(Result<protocol::SiteMember>)>;
   void change(const protocol::ChangeSiteHeader& wanted, const Changed& done);
   FeedSource& feeds() { return feeds_; }
+  SiteRepair& repair() { return repair_; }
   const Surplus& surplus() const { return surplus_; }
 
  private:
@@ -94,6 +96,7 @@ class Site final : private LifecycleListener {
   FeedSource feeds_{context_, storage_, fresh_};
   Surplus surplus_{context_};
   FeedFollower follower_;
+  SiteRepair repair_;
   bool is_front_ = false, is_step_posted_ = false;
   // Orders the claims to be the front, and the labels of their pods.
   std::int64_t front_term_ = 0;

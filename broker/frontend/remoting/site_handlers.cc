@@ -39,7 +39,13 @@ void on_open_feed(RemotingContext& context, Exchange& exchange,
                                    is_congested, respond_to(exchange));
 }
 
+void on_read_copy(RemotingContext& context, Exchange& exchange,
+                  const protocol::RepairRange& range) {
+  if (has_site(context, exchange)) context.site_member.repair().serve(range, respond_to(exchange));
+}
+
 void on_read_feed(RemotingContext& context, Exchange& exchange) {
+  if (exchange.request().ext.find("era")) return typed<on_read_copy>(context, exchange);
   context.site_member.feeds().read(exchange.connection().id(), respond_to(exchange));
 }
 

@@ -44,6 +44,9 @@ void Faults::run_episode() {
 }
 
 void Faults::inject(Feature fault, std::int64_t for_ms) {
+  if (has(kStandby) && fault == kCorruption && dice_.one_in(2) &&
+      !std::exchange(has_corrupted_, true))
+    return corrupt_standby(dice_.among(cluster_.standbys));
   if (has(kStandby) && dice_.one_in(3)) return disturb_standby(cluster_, dice_);
   Member* const leader = cluster_.leader();
   Member& member = leader != nullptr && !dice_.one_in(3) ? *leader : dice_.among(cluster_.members);

@@ -2,6 +2,7 @@
 #include "tests/sim/features/sites.h"
 
 #include "protocol/request_fields.h"
+#include "replog/log_repair.h"
 #include "tests/sim/features/clients/remoting.h"
 #include "tests/sim/features/platform/pipe.h"
 #include "tests/sim/features/run.h"
@@ -76,7 +77,9 @@ void check_standby(Cluster& cluster) {
         cluster.leader() == nullptr ? primary.committed() : cluster.leader()->committed();
     if (!wait_until(
             [&] {
-              return standby.site_status().state == "following" && standby.committed() >= committed;
+              return standby.site_status().state == "following" &&
+                     standby.committed() >= committed &&
+                     standby.storage().log_repair().damaged_bytes() == 0;
             },
             2 * kMinute))
       violate("standby", "it does not follow: " + standby.site_status().to_json());
@@ -157,6 +160,16 @@ void disturb_standby(Cluster& cluster, Dice& dice) {
   if (fault == "restart") member.stop();
   if (fault == "empty disk") member.replace_disk();
   if (fault == "link") cut_sites(cluster);
+}
+
+void corrupt_standby(Member& member) {
+  if (!member.is_up()) return;
+  use(kCorruption);
+  note_event(fmt::format("standby {}: corruption", member.ip));
+  const replog::Log& log = member.storage().log();
+  const LogPosition end = std::min(log.committed(), log.durable());
+  member.corrupt_log(end.v);
+  member.storage().log_repair().report_damage(end - log.file_bytes(), end);  // as a reader would
 }
 
 void switch_sites(Cluster& cluster, Dice& dice) {

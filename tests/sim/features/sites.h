@@ -17,6 +17,7 @@ void rejoin_standby(Cluster& cluster);
 
 void cut_sites(const Cluster& cluster);
 void disturb_standby(Cluster& cluster, Dice& dice);
+void corrupt_standby(Member& member);
 // Exchanges the roles, while processes or the link fail at random moments.
 void switch_sites(Cluster& cluster, Dice& dice);
 void promote_standby(Cluster& cluster);

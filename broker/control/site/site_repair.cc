@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "broker/control/site/site_repair.h"
+
+#include "base/rare_branch.h"
+#include "replog/log_repair.h"
+
+namespace gantry::broker {
+namespace {
+
+constexpr std::chrono::seconds kCopyTimeout{30};
+// A primary's readers do not wait for a standby that has been away for longer.
+constexpr std::int64_t kAwaitStandbyUs = 60'000'000;
+
+bool has_log_of(const SitePeer& peer, std::string_view era) {
+  return peer.membership.era().id == era &&
+         (peer.member.state == site_state::kPrimary || peer.member.state == site_state::kFollowing);
+}
+
+}  // namespace
+
+void SiteRepair::start() {
+  had_source_us_ = context_.clock.steady_us();
+  if (context_.config.site_peer.empty()) return;
+  context_.storage.log_repair().ask_other_site =
+      lifetime_.guard([this](LogPosition from, LogPosition to) { ask(from, to); });
+}
+
+void SiteRepair::set_source(const SitePeer* front) {
+  source_.clear();
+  const std::string& era = own_.membership.era().id;
+  if (front == nullptr || !has_log_of(own_, era) || !has_log_of(*front, era)) return;
+  source_ = front->address;
+  had_source_us_ = context_.clock.steady_us();
+}
+
+void SiteRepair::ask(LogPosition from, LogPosition to) {
+  if (source_.empty()) {
+    if (context_.clock.steady_us() - had_source_us_ < kAwaitStandbyUs) return;
+    return context_.loop.post(lifetime_.guard(
+        [this, from, to] { context_.storage.log_repair().take_site_copy({from, to, {}}); }));
+  }
+  if (std::exchange(is_asking_, true)) return;
+  protocol::RepairRange wanted{own_.membership.era().id, from.v, to.v};
+  clients_.remote.call(
+      source_, make_request(protocol::RequestCode::kReadFeed, wanted), kCopyTimeout,
+      lifetime_.guard([this, wanted, source = source_](Result<protocol::Command> received) {
+        is_asking_ = false;
+        if (auto response = successful(std::move(received)))
+          return take(wanted, *std::move(response));
+        // An external address may lead to another member next time.
+        clients_.remote.close(source, "it supplies no copy");
+      }));
+}
+
+void SiteRepair::take(const protocol::RepairRange& wanted, protocol::Command response) {
+  auto range = protocol::read_fields<protocol::RepairRange>(protocol::to_view(response));
+  if (!range || !has_log_of(own_, wanted.era)) return;
+  if (response.body.empty()) {
+    range = wanted;
+  } else {
+    if (range->from < wanted.from || range->from >= std::min(wanted.to, range->to)) return;
+    note_rare<"the other site supplies a corrupt record">();
+  }
+  context_.storage.log_repair().take_site_copy(
+      {LogPosition(range->from), LogPosition(range->to), std::move(response.body)});
+}
+
+void SiteRepair::serve(const protocol::RepairRange& wanted, const FeedSource::Respond& respond) {
+  if (!has_log_of(own_, wanted.era) || std::exchange(is_serving_, true))
+    return respond(make_error(ErrorCode::kBusy, "this member cannot supply a copy now"));
+  context_.storage.log_repair().read_copy(
+      LogPosition(wanted.from), LogPosition(wanted.to),
+      lifetime_.guard([this, respond,
+                       era = wanted.era](const replog::CommittedLog::Records& found) {
+        is_serving_ = false;
+        respond(response_with(protocol::RepairRange{era, found.from.v, found.to.v}, found.bytes));
+      }));
+}
+
+}  // namespace gantry::broker
