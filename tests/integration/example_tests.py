@@ -42,10 +42,13 @@ def readme(context):
     assert all(part in said for part in ("keys=k-1  hello", "STORED AT", "leader", "# HELP")), said
 
     java = f"java -XX:TieredStopAtLevel=1 -Duser.home={context.work}"
-    snippet = example("README.md", "DefaultMQProducer")
+    # On a busy machine, the first send can spend the default timeout on loading classes.
+    patient = "producer.setSendMsgTimeout(60000); producer.setMqClientApiTimeout(60000); producer.start();"
+    snippet = example("README.md", "DefaultMQProducer", {"producer.start();": patient})
     (context.work / "Send.java").write_text(
         "import java.nio.charset.*; import org.apache.rocketmq.client.producer.*; import org.apache.rocketmq.common.message.*;\n"
         "class Send { public static void main(String[] arguments) throws Exception {\n"
+        "Thread.setDefaultUncaughtExceptionHandler((thread, error) -> { error.printStackTrace(); System.exit(1); });\n"
         f"{snippet} producer.shutdown(); }} }}")
     terminal.run(f"{java} -cp '{install.jars('java5')}' Send.java")
     assert terminal.run("gantry consume orders --from earliest --body").split().count("hello") == 2
