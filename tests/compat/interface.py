@@ -9,8 +9,10 @@ import functools
 import json
 import re
 import subprocess
+import tempfile
 import urllib.error
 import urllib.request
+from pathlib import Path
 
 from checks import wait_for
 from client import Wire
@@ -174,7 +176,14 @@ def removed(recorded, found):
     return [f"{kind}: {name}" for kind, names in recorded.items() for name in sorted(set(names) - set(found[kind]))]
 
 
-def check(folder, release):
+@functools.cache
+def current(releases):
+    recorded = [json.loads(path.read_text()) for path in releases.glob("*/interface.json")]
+    with tempfile.TemporaryDirectory(prefix="gantry-compat-") as folder:
+        return interface(Path(folder), [route for one in recorded for route in one["HTTP routes"]])
+
+
+def check(release):
     recorded = json.loads((release / "interface.json").read_text())
-    if missing := removed(recorded, interface(folder, recorded["HTTP routes"])):
+    if missing := removed(recorded, current(release.parent)):
         raise Failure(f"{len(missing)} removed: " + "; ".join(missing))

@@ -31,6 +31,18 @@ with_socket_threads() { # PRESET
     tests/integration/run --jobs "$(nproc)" --only '^(threads|crash|group\.kill-9|leases|grpc\.(a-stop|large|messages|oversized))'
 }
 
+# For clients, which wait most of the time. Prints the second command's output after the first one's.
+both_at_once() { # COMMAND COMMAND
+  local log status=0
+  log=$(mktemp)
+  $2 > "$log" 2>&1 &
+  $1 || status=1
+  wait $! || status=1
+  cat "$log"
+  rm "$log"
+  return "$status"
+}
+
 java_clients() { tests/interop/run --target gantry --quick "$@"; }
 
 suite_dev() { tests/dev/run; }
@@ -42,7 +54,10 @@ suite_unit() {
 }
 suite_sim() { build release raft_sim feature_sim && run_ctest release -L sim; }
 suite_processes() { build release products && tests/integration/run --tier quick; }
-suite_java() { build release products && java_clients; }
+suite_java() {
+  build release products && java_clients --build-only &&
+    both_at_once 'java_clients --client java5' 'java_clients --client wire --client grpc'
+}
 
 suite_timed() {
   build release library_tests product_tests &&
@@ -70,18 +85,14 @@ suite_source() { tests/package/from-source; }
 suite_debian-13() { tests/package/debian-13; }
 suite_container() { tests/package/container; }
 
-# The clients wait most of the time, so both targets are tested at once.
-suite_clients() {
-  build release products && tests/interop/run --target gantry --build-only || return
-  local log status=0
-  log=$(mktemp)
-  tests/interop/run --target gantry-set > "$log" 2>&1 &
+against_one_broker() {
+  local status=0
   tests/interop/run --target gantry || status=1
-  behind_apaches_proxy || status=1
-  wait $! || status=1
-  cat "$log"
-  rm "$log"
-  return "$status"
+  behind_apaches_proxy && return "$status"
+}
+suite_clients() {
+  build release products && tests/interop/run --target gantry --build-only &&
+    both_at_once against_one_broker 'tests/interop/run --target gantry-set'
 }
 
 # ThreadSanitizer: the unit tests of multithreaded code, and whole brokers that are killed.
