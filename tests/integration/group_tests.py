@@ -293,10 +293,10 @@ def rebalance_after_failover(context):
         for client in clients.values():
             assert client.call(34, body=heartbeat_body("it@1", "it_push", ["Known"])).code == 0
             group.converge()
-        time.sleep(age_s)
         for client in clients.values():
             client.call(38, {"consumerGroup": "it_push"})
             client.pushes.clear()
+        time.sleep(age_s)  # a leader that stalls meanwhile causes the notification, and it is not repeated
         followers = group.followers(leader)
         leader.process.send_signal(signal.SIGSTOP)
         successor = group.until("a new leader", lambda: next((m for m in followers if group.node(m)["brokerId"] == 0), None))
@@ -310,7 +310,7 @@ def rebalance_after_failover(context):
 
     began = time.monotonic()
     assert notifications(0) == [] or time.monotonic() - began > 30, "it may not know all members yet"
-    assert notifications(36) == [(40, "it_push")]
+    assert (sent := notifications(36)) == [(40, "it_push")], sent
 
 
 @test("group.clients-of-the-leaders-address-dial-again")
