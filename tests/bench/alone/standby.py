@@ -34,32 +34,71 @@ def _cpu_seconds(site):
     return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
 
 
-def _load(east, standby, seconds):
-    """Returns the primary's CPU seconds per GB, the rate in MB/s, and the standby's highest lag in ms."""
-    words = ["bench", "produce", "orders", "--size", 1024, "--rate", BYTES_PER_SECOND // 1024, "--seconds", seconds, "--json"]
+def _load(east, seconds, rate, standby=(), prefix=()):
+    """Returns the primary's share of a CPU, the rate in MB/s, and the standby's highest lag in ms."""
+    words = ["bench", "produce", "orders", "--size", 1024, "--rate", rate // 1024, "--seconds", seconds, "--json"]
     before, lags = _cpu_seconds(east), [0]
-    with subprocess.Popen(tool.command(east.names.address, *words), stdout=subprocess.PIPE) as producer:
+    with subprocess.Popen([*prefix, *tool.command(east.names.address, *words)], stdout=subprocess.PIPE) as producer:
         while producer.poll() is None:
             time.sleep(0.1)
             lags += [member.request("GET", "/v1/site")[1]["members"][0]["lagMs"] for member in standby]
         sent = json.load(producer.stdout)["messages"] * 1024
-    return (_cpu_seconds(east) - before) / sent * 1e9, sent / seconds / 1e6, max(lags)
+    return (_cpu_seconds(east) - before) / seconds, sent / seconds / 1e6, max(lags)
+
+
+@contextlib.contextmanager
+def _warm_sites(members, seconds):
+    with _distant_sites(members) as (_, east, west):
+        for member in west.group.followers(west.front()):  # they would take the primary's CPUs
+            member.kill()
+        _load(east, seconds, BYTES_PER_SECOND)
+        west.await_copy_of(east)
+        yield east, west
+
+
+def _pin(pid, cpus):
+    for thread in Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(ProcessLookupError):
+            os.sched_setaffinity(int(thread.name), cpus)
+
+
+@contextlib.contextmanager
+def _own_cpu(east, west):
+    """Gives the primary one CPU. A spinner keeps the other one awake, so that waking the client always costs the same."""
+    cpus = os.sched_getaffinity(0)
+    for member in east.group.members:
+        _pin(member.pid(), {min(cpus)})
+    for pid in os.getpid(), west.front().pid():
+        _pin(pid, {max(cpus)})
+    with subprocess.Popen(["chrt", "--idle", "0", "sh", "-c", "while :; do :; done"]) as spinner:
+        try:
+            yield
+        finally:
+            spinner.kill()
+            _pin(os.getpid(), cpus)
+
+
+def _cost(east, west, options):
+    """A client that waits for its CPU sends in bursts, which are cheaper. It therefore has real-time priority."""
+    rate, urgent = BYTES_PER_SECOND // len(east.group.members), ("chrt", "--fifo", "1")
+    alone, followed = [], []
+    with _own_cpu(east, west):
+        for _ in range(options.rounds):
+            west.await_copy_of(east)
+            followed.append(_load(east, options.seconds, rate, prefix=urgent))
+            east.link.cut()
+            alone.append(_load(east, options.seconds, rate, prefix=urgent))
+            east.link.heal()
+    without, with_standby = (statistics.median(cpu / reached for cpu, reached, _ in runs) for runs in (alone, followed))
+    reached = statistics.median(run[1] for run in followed)
+    return f"{with_standby / without - 1:+.0%} of {without * reached:.2f} CPUs at {reached:.0f} MB/s"
 
 
 def _following(members, options):
-    alone, followed = [], []
-    for _ in range(options.rounds):
-        with _distant_sites(members) as (_, east, west):
-            for member in west.group.followers(west.front()):  # they would take the primary's CPUs
-                member.kill()
-            _load(east, [], options.seconds)  # fills the caches
-            west.await_copy_of(east)
-            followed.append(_load(east, west.group.alive(), options.seconds))
-            west.kill()
-            alone.append(_load(east, [], options.seconds)[0])
-    cpu, rates, lags = zip(*followed, strict=True)
-    ratio = statistics.median(cpu) / statistics.median(alone)
-    return [str(members), f"{statistics.median(rates):.0f} MB/s", f"{max(lags)} ms", f"{(ratio - 1) * 100:+.0f} %"]
+    with _warm_sites(members, options.seconds) as (east, west):
+        runs = [_load(east, options.seconds, BYTES_PER_SECOND, west.group.alive()) for _ in range(options.rounds)]
+        _, rates, lags = zip(*runs, strict=True)
+        return [str(members), f"{statistics.median(rates):.0f} MB/s", f"{max(lags)} ms", _cost(east, west, options)]
 
 
 def _pause(members):
