@@ -137,7 +137,8 @@ std::vector<std::string> warn_of_risks(Context& context, const std::vector<Topic
 std::vector<std::string> warn_of_attributes(Context& context, const TopicOptions& options,
                                             const std::vector<TopicOnSet>& sets) {
   std::vector<std::string> warnings;
-  if (options.type.empty() && options.attributes.empty() && options.removed_attributes.empty()) return warnings;
+  if (options.type.empty() && options.attributes.empty() && options.removed_attributes.empty())
+    return warnings;
   for (const TopicOnSet& set : sets)
     warn_of_idle_attributes(context, set.leader, set.after, warnings);
   return warnings;
