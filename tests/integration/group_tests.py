@@ -293,10 +293,10 @@ def rebalance_after_failover(context):
         for client in clients.values():
             assert client.call(34, body=heartbeat_body("it@1", "it_push", ["Known"])).code == 0
             group.converge()
+        time.sleep(age_s)
         for client in clients.values():
             client.call(38, {"consumerGroup": "it_push"})
             client.pushes.clear()
-        time.sleep(age_s)  # a leader that stalls meanwhile causes the notification, and it is not repeated
         followers = group.followers(leader)
         leader.process.send_signal(signal.SIGSTOP)
         successor = group.until("a new leader", lambda: next((m for m in followers if group.node(m)["brokerId"] == 0), None))
