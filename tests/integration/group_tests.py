@@ -293,10 +293,24 @@ def rebalance_after_failover(context):
         for client in clients.values():
             assert client.call(34, body=heartbeat_body("it@1", "it_push", ["Known"])).code == 0
             group.converge()
-        time.sleep(age_s)
-        for client in clients.values():
-            client.call(38, {"consumerGroup": "it_push"})
-            client.pushes.clear()
+
+        def take_pushes():
+            count = 0
+            for client in clients.values():
+                assert client.call(34, body=heartbeat_body("it@1", "it_push", ["Known"])).code == 0
+                count += len(client.pushes)
+                client.pushes.clear()
+            return count
+
+        # A follower notifies at most once in 35 s, and a leader that stalls on a busy machine uses that up.
+        take_pushes()
+        for _ in range(5):
+            time.sleep(age_s)
+            if not take_pushes():
+                break
+        else:
+            raise AssertionError("consumers keep being notified while the leader runs")
+        leader = group.leader()
         followers = group.followers(leader)
         leader.process.send_signal(signal.SIGSTOP)
         successor = group.until("a new leader", lambda: next((m for m in followers if group.node(m)["brokerId"] == 0), None))
