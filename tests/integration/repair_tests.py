@@ -590,7 +590,7 @@ def member_down(context):
 
 @test("upgrade.a-repair-beside-the-earlier-release")
 def mixed(context):
-    group = Group(context, *SETTINGS)
+    group = Group(context, f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
     damaged, _, earlier = group.members
     earlier.binaries = earlier_binaries()
     acked = send(started(group), "T")
