@@ -3,14 +3,16 @@
 
 import time
 
+from backup_tests import back_up, restored
 from harness.broker import pull
 from harness.runner import test
 from harness.sites import two_sites
 from harness.tiered_sets import send as send_one
 from harness.wait import until
-from repair_tests import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, send
+from repair_tests import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, send, tiered_settings
 from snapshot_tests import delete_old_files
 from standby_command_tests import at, result
+from tier_tests import offload
 
 SMALL_FILES = "mappedFileSizeCommitLog=1048576"
 
@@ -55,6 +57,21 @@ def repairs(context):
     corrupt(new, 60)  # nothing reads it before the switch
     west.take_over_from(east)
     check_consumer(new, "T", acked)
+    back_up(new, context.work / "backup")
+    check_consumer(restored(context, context.work / "backup", SMALL_FILES).leader(), "T", acked)
+
+
+@test("standby.an-upload-takes-a-corrupt-record-from-the-standby")
+def upload(context):
+    east, west = two_sites(context, *tiered_settings(context), linked=True)
+    primary = east.front()
+    acked = send(primary, "T", 50, size=10_000)  # less than a file, so nothing is uploaded yet
+    west.await_copy_of(east)
+    corrupt(primary, page_of(primary, acked[0, 5]))
+    west.await_copy_of(east)
+    offload(primary)
+    assert "source=the other site" in primary.log_text()
+    check_consumer(primary, "T", acked)
 
 
 @test("standby.only-the-primary-gives-up-a-corrupt-record")
