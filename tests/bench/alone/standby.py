@@ -42,7 +42,8 @@ def _load(east, seconds, rate, standby=(), prefix=()):
         while producer.poll() is None:
             time.sleep(0.1)
             lags += [member.request("GET", "/v1/site")[1]["members"][0]["lagMs"] for member in standby]
-        sent = json.load(producer.stdout)["messages"] * 1024
+        report = json.load(producer.stdout)
+    sent, seconds = report["messages"] * 1024, report["seconds"]  # a busy client stops late
     return (_cpu_seconds(east) - before) / seconds, sent / seconds / 1e6, max(lags)
 
 
