@@ -95,9 +95,10 @@ void check_member_settings(const std::vector<BrokerFacts>& brokers, const std::s
 void check_corruption(const BrokerFacts& broker, Findings& out) {
   const std::string subject = "broker " + broker.node.address;
   if (!broker.damage.empty()) {
-    out.push_back({kProblem, "store-corrupt", subject,
-                   fmt::format("Its store is corrupt: {}.", broker.damage),
-                   "Start all members. If none has a copy: gantry tier skip-corrupt"});
+    out.push_back(
+        {kProblem, "store-corrupt", subject,
+         fmt::format("Its store is corrupt: {}.", broker.damage),
+         "Start all members and any standby. If none has a copy: gantry tier skip-corrupt"});
   } else if (broker.repairs > 0) {
     out.push_back(
         {kWarning, "store-repaired", subject,

@@ -150,11 +150,15 @@ class StandbyCommand {
                         {"asOfMs", front->as_of_ms},
                         {"lagBytes", front->lag_bytes},
                         {"groupsToReset", front->groups_to_reset}});
-      say(fmt::format("{} loses what site {} stored after {}: {}.", set, front->primary_site,
+      // In an unfinished switch, this site already counts as the primary.
+      const std::string writer =
+          front->primary_site == front->site ? "the other site" : "site " + front->primary_site;
+      say(fmt::format("{} loses what {} stored after {}: {}.", set, writer,
                       front->as_of_ms > 0 ? format_time(front->as_of_ms) : "the link failed",
                       front->lag_bytes > 0
                           ? fmt::format("at least {} bytes", format_count(front->lag_bytes))
                           : "the amount is unknown"));
+      if (cause_in(front->problem) == Cause::kDamagedLog) say("  Also, " + front->problem);
       if (front->groups_to_reset.empty()) continue;
       say(fmt::format("  Reset these groups, which may keep their own offsets: {}",
                       fmt::join(front->groups_to_reset, ", ")));

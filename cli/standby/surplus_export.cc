@@ -73,7 +73,7 @@ void warn_of_surplus_doubts(Context& context, const std::vector<ExportedSet>& se
   constexpr std::int64_t kOneIncidentMs = 3'600'000;
   for (const ExportedSet& set : sets) {
     if (set.missing_bytes > 0) {
-      context.warn(fmt::format("{}: retention had removed the first {} bytes after the fork",
+      context.warn(fmt::format("{}: the first {} bytes after the fork were expired or corrupt",
                                set.name, set.missing_bytes));
     }
     const auto is_much_later = [&](const ExportedSet& other) {

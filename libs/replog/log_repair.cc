@@ -305,7 +305,12 @@ std::string LogRepair::problem() const {
   const std::string what = fmt::format("{} bytes of the log are corrupt, the first from {} to {}",
                                        damaged_bytes(), first->second.from.v, first->first.v);
   const auto source = awaited(first->second);
-  if (!source) return what + ", and no member has a copy";
+  if (!source) {
+    return what + ", and no member has a copy" +
+           (ask_other_site ? "; if the standby is not following, it may still have one" : "");
+  }
+  if (*source == kOtherSite && first->second.lacking.contains(kOtherSite))
+    return what + ", and the other site has no copy";
   if (!write_error_.empty()) return fmt::format("{}, and the repair fails: {}", what, write_error_);
   return fmt::format("{}; waiting for a copy from {}, which may be down or need an upgrade", what,
                      *source);

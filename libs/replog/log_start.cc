@@ -53,7 +53,8 @@ std::unexpected<Error> loss_needs_consent(const LogFiles& files, const DamagedRa
   return make_error(
       ErrorCode::kCorrupt,
       fmt::format("the log has corrupt or missing records from {} to {} ({}), and no other member "
-                  "has a copy: put back the file {} and any later damaged one, restore a backup "
+                  "has a copy: put back the file {} and any later damaged one, promote a standby, "
+                  "restore a backup "
                   "or recovery point, or accept the loss with tierAcceptLossBefore={}",
                   loss.from.v, loss.to.v, loss.reason,
                   position_file_name(files.file_start(loss.from).v), loss.to.v));
@@ -155,7 +156,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     // After a power cut, a hole in unsynced bytes is no corruption.
     const LogPosition stored =
         seems_whole ? scan->records_end : std::min(options.durable, scan->records_end);
-    if (options_.recreates_files && end < stored) {
+    if ((options_.recreates_files || hard_state_->state().standby) && end < stored) {
       GANTRY_TRY(truncated_tail_.save(*files_, end, scan->records_end, stored));
     }
   }

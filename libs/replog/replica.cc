@@ -88,7 +88,8 @@ Result<void> Replica::start(RecoveredLog recovered) {
     process();
     snapshots_->tick();
     inbox_.tick();
-    if (!log_.hard_state().state().recovering) log_.truncated_tail().discard();
+    const bool lacks_tail = is_standby() && log_.truncated_tail().exceeds(log_.durable());
+    if (!log_.hard_state().state().recovering && !lacks_tail) log_.truncated_tail().discard();
   });
   if (is_standby()) {
     SiteRole(*this).resume();

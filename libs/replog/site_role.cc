@@ -144,6 +144,10 @@ void SiteRole::enter(const raft::Membership& membership) {
   kSiteLog.warn("this member now belongs to the primary era={} fork={}", membership.era().number,
                 membership.era().fork.v);
   log_.sync_now();
+  if (log_.truncated_tail().exceeds(log_.end())) {
+    if (const auto kept = log_.truncated_tail().set_aside(log_.end()); !kept)
+      log_.die("keeping the truncated records failed", kept.error());
+  }
   HardState hard = log_.hard_state().state();
   hard.standby.reset();
   hard.recovered = membership;

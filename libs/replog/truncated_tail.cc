@@ -34,6 +34,11 @@ bool TruncatedTail::exceeds(LogPosition end) {
   return end.v < parse_position_file_name(*text).value_or(INT64_MAX);
 }
 
+Result<void> TruncatedTail::set_aside(LogPosition end) {
+  GANTRY_TRY(fs_.rename(directory_, directory_ + '-' + std::to_string(end.v)));
+  return fs_.sync_directory(directory_.substr(0, directory_.rfind('/')));
+}
+
 void TruncatedTail::discard() {
   if (may_exist_)
     may_exist_ = fs_.exists(directory_).value_or(true) && !fs_.remove_recursively(directory_);

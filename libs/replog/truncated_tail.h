@@ -20,6 +20,8 @@ class TruncatedTail {
   // Whether a leader whose log ends there would lack some of the synced records.
   bool exceeds(LogPosition end);
   void discard();
+  // Renames the directory, so that only an operator deletes it.
+  Result<void> set_aside(LogPosition end);
   const std::string& directory() const { return directory_; }
 
  private:

@@ -27,7 +27,7 @@ replog::LogOptions log_options(const config::BrokerConfig& config) {
   // A record is the message and its names, properties and fixed parts.
   options.record_bytes_max = config.max_message_size + (64 << 10);
   options.recreates_files = !config.tier_place.empty();  // uploads verify every file
-  if (!config.tier_place.empty())
+  if (!config.tier_place.empty() || !config.site_peer.empty())
     options.accepted_loss_end = LogPosition(config.tier_accept_loss_before);
   return options;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "storage/known_group.h"
+#include "storage/log_options.h"
 #include "storage/pending_begin.h"
 
 namespace gantry::storage {
@@ -46,12 +47,12 @@ Result<void> recreate_oldest_files(Parts& parts, LogPosition queues_end, bool wr
             "missing: put them back, or give this member an empty directory and let it join again",
             parts.config.store_path_commit_log, log.begin().v, state.applied().v));
   }
-  if (state.applied() < log.begin() && !parts.config.tier_place.empty() &&
-      parts.config.tier_accept_loss_before < log.begin().v) {
+  if (state.applied() < log.begin() && log_options(parts.config).accepted_loss_end < log.begin()) {
     return make_error(
         ErrorCode::kCorrupt,
         fmt::format("the log before {0} is missing, and no other member has a copy: put back the "
-                    "file {1} and any other missing one, restore a backup or recovery point, or "
+                    "file {1} and any other missing one, promote a standby, restore a backup or "
+                    "recovery point, or "
                     "accept the loss with tierAcceptLossBefore={0}",
                     log.begin().v, replog::position_file_name(log.begin().v - log.file_bytes())));
   }

@@ -77,7 +77,9 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   GANTRY_TRY(check_dedup_index(parts_));
   GANTRY_TRY(member_->start(recovered_.log));
   started_ = true;
-  log_repair().needs_consent = [this] { return state().tier().is_enabled(); };
+  log_repair().needs_consent = [this] {
+    return state().tier().is_enabled() || !parts_.config.site_peer.empty();
+  };
   for (LogPosition file = log().begin(); file < found_begin_; file += log().file_bytes()) {
     log_repair().report_damage(file, file + log().file_bytes());
   }

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Corrupt and expired records at two sites."""
 
-import time
+import contextlib
+import re
 
 from backup_tests import back_up, restored
-from harness.broker import pull
+from harness.broker import Load, StartError, pull, read_queue
 from harness.runner import test
 from harness.sites import two_sites
 from harness.tiered_sets import send as send_one
@@ -12,9 +13,11 @@ from harness.wait import until
 from repair_tests import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, send, tiered_settings
 from snapshot_tests import delete_old_files
 from standby_command_tests import at, result
+from standby_tests import surplus_of
 from tier_tests import offload
 
 SMALL_FILES = "mappedFileSizeCommitLog=1048576"
+SKIP_CORRUPT = 290013
 
 
 def corrupt(member, *pages):
@@ -74,6 +77,11 @@ def upload(context):
     check_consumer(primary, "T", acked)
 
 
+def accept_loss(site):
+    with site.front().connect() as client:
+        until("the consent", lambda: client.call(SKIP_CORRUPT, {}).code == 0)
+
+
 @test("standby.only-the-primary-gives-up-a-corrupt-record")
 def losses(context):
     east, west, acked = filled_sites(context)
@@ -82,16 +90,130 @@ def losses(context):
     for member in primary, standby:
         corrupt(member, page)
     west.await_copy_of(east)
+    assert next_offset(primary, 5) == 5
+    accept_loss(east)
     until("the primary to skip the record", lambda: next_offset(primary, 5) > 5)
-    west.await_problem("waiting for a copy from the other site")
+    west.await_problem("the other site has no copy")
     assert next_offset(standby, 5) == 5
 
-    # The standby has this record, but stays away.
+
+@test("standby.corrupt-messages-and-timers-wait-for-an-absent-standby")
+def absent_standby(context):
+    east, west = two_sites(context, SMALL_FILES, "messageDelayLevel=30s", linked=True)
+    primary = east.front()
+    acked = send(primary, "T", 20, size=10_000)
+    kinds = {"timer": "TIMER_DELAY_SEC\x0130\2", "delayed": "DELAY\x011\2"}
+    with primary.connect() as client:
+        for topic, properties in kinds.items():
+            send_one(client, topic, topic.encode() * 2000, properties)
+    west.await_copy_of(east)
     east.link.cut()
-    began = time.monotonic()
-    corrupt(primary, page_of(primary, acked[0, 50]))
-    east.wait("the primary to skip the record", lambda: next_offset(primary, 50) > 50)
-    assert time.monotonic() - began > 60
+    corrupt(primary, *(page_of(primary, body) for body in (acked[0, 5], b"timer" * 2000, b"delayed" * 2000)))
+    east.wait("the report", lambda: next_offset(primary, 5) and "no member has a copy" in primary.log_text())
+    assert next_offset(primary, 5) == 5
+    east.link.heal()
+    check_consumer(primary, "T", acked)
+    for topic in kinds:
+        until(topic, lambda topic=topic: list(read_queue(primary, topic, 0).values()) == [topic.encode() * 2000])
+
+
+@test("standby.a-rejoin-repairs-the-kept-log-and-saves-the-intact-surplus")
+def corrupt_rejoin(context):
+    east, west, acked = filled_sites(context)
+    old, new = east.front(), west.front()
+    east.link.cut()
+    west.await_state("disconnected")
+    extra = [b"extra %d" % number for number in range(5)]
+    with old.connect() as client:
+        for body in extra:
+            send_one(client, "T", body)
+    [last] = [path for path in log_file(old).parent.glob("0*") if extra[2] in path.read_bytes()]
+    overwrite(last, last.read_bytes().index(extra.pop(2)), b"?")
+    corrupt(old, 20)
+    corrupt(new, 40)
+    west.promote()
+    east.link.heal()
+    east.await_state("fenced")
+    assert "--accept-loss" in at(east, "standby", "rejoin", status=1).stderr
+    east.change("rejoin", "following", acceptLoss="true")
+    assert sorted(surplus_of(east)) == extra
+    for member in new, old:
+        check_consumer(member, "T", acked)
+
+
+def crash_with_corruption(context, victim):
+    """The corrupt record is newer than the last checkpoint."""
+    east, west = sites = two_sites(context, SMALL_FILES, linked=True)
+    member, acked = sites[victim].front(), {}
+    for attempt in range(5):
+        load = Load(east.group.leader(), "T", queues=1, size=10_000, tag=f"m{attempt}")
+        load.run(10)
+        load.drain()
+        acked.update(load.acked.items())
+        west.await_copy_of(east)
+        member.kill()
+        position = page_of(member, acked[0, len(acked) - 5]) * PAGE
+        saved = (member.store / "raft/checkpoint").read_bytes()
+        if all(int(end) < position for end in re.findall(rb"queuesApplied\W+(\d+)", saved)):
+            east.link.cut()
+            member.expect_errors = (*ERRORS, "tierAcceptLossBefore")
+            overwrite(log_file(member), position, GARBAGE)
+            return east, west, member, acked
+        member.start()
+    raise AssertionError("each crash came after a checkpoint")
+
+
+@test("standby.a-crashed-primary-does-not-start-without-a-corrupt-record")
+def crashed_primary(context):
+    east, west, primary, acked = crash_with_corruption(context, 0)
+    with contextlib.suppress(StartError):
+        primary.start()
+        raise AssertionError("the primary has started")
+    consent = re.search(r"promote a standby.*(tierAcceptLossBefore=\d+)", primary.log_text())[1]
+    west.await_state("disconnected")
+    west.promote()
+    east.link.heal()
+    primary.settings.append(consent)
+    primary.start()
+    east.await_state("fenced")
+    east.change("rejoin", "following")
+    east.take_over_from(west)
+    check_consumer(primary, "T", acked)
+
+
+@test("standby.a-crashed-standby-keeps-the-records-after-a-corrupt-one")
+def crashed_standby(context):
+    _, west, standby, acked = crash_with_corruption(context, 1)
+    standby.start()
+    west.await_problem("commitlog/truncated")
+    until("the registration", west.listed)
+    assert "commitlog/truncated" in at(west, "standby", "promote", status=2).stdout
+    west.promote()
+    standby.stop()
+    standby.start()
+    [kept] = standby.store.glob("commitlog/truncated-*/0*")
+    assert acked[max(acked)] in kept.read_bytes()
+
+
+@test("standby.a-corrupt-record-that-was-not-copied-prevents-a-switch")
+def not_copied(context):
+    east, west = two_sites(context, SMALL_FILES, linked=True)
+    primary = east.front()
+    east.link.cut()
+    acked = send(primary, "T", 20, size=10_000)
+    page = page_of(primary, acked[0, 5])
+    intact = log_file(primary).read_bytes()[page * PAGE :][:PAGE]
+    corrupt(primary, page)
+    east.link.heal()
+    for site in east, west:
+        site.await_problem("cannot copy past corrupt records at site east")
+    accept_loss(east)
+    assert "cannot copy past corrupt records" in east.ask("switch", to="west").remark
+    overwrite(log_file(primary), page * PAGE, intact)
+    west.await_copy_of(east)
+    until("the end of the problem", lambda: not east.status()["problem"] and not west.status()["problem"])
+    west.take_over_from(east)
+    check_consumer(west.front(), "T", acked)
 
 
 @test("standby-commands.an-expired-surplus-needs-consent-and-each-fork-has-its-file")

@@ -5,6 +5,7 @@
 
 #include "base/rare_branch.h"
 #include "protocol/request_fields.h"
+#include "replog/log_repair.h"
 
 namespace gantry::broker {
 namespace {
@@ -26,6 +27,19 @@ bool FeedFollower::state_may_differ(const raft::Membership& lineage) const {
          lineage.recoveries != storage_.replica().lineage().recoveries;
 }
 
+// A rejoin replays the kept log, and a replay cannot wait for a repair. Each call continues the
+// check.
+bool FeedFollower::is_kept_log_intact() {
+  constexpr std::int64_t kFilesAtOnce = 32;
+  replog::LogRepair& repair = storage_.log_repair();
+  if (repair.is_pending(kept_from_, kept_to_)) return false;
+  const LogPosition from = std::max(kept_from_, checked_to_);
+  if (from >= kept_to_) return true;
+  checked_to_ = std::min(kept_to_, from + kFilesAtOnce * storage_.log().file_bytes());
+  repair.report_damage(from, checked_to_);
+  return false;
+}
+
 void FeedFollower::follow(const SitePeer& source, Consent consent) {
   const std::int64_t now_us = context_.clock.steady_us();
   if (feed_.id == source.member.id) {
@@ -45,7 +59,7 @@ void FeedFollower::follow(const SitePeer& source, Consent consent) {
       retry_us_ = now_us + kAvoidSourceUs;
     }
     if (!is_saved.value_or(false)) return;
-    feed_.saved_from = fork_;
+    if (is_kept_log_intact()) feed_.saved_from = fork_;
   }
   feed_.id = source.member.id;
   feed_.address = source.address;
@@ -124,6 +138,10 @@ Result<void> FeedFollower::on_opened(protocol::Command& response) {
     fork_.reset();
     surplus_.reset();
   } else if (!has_snapshot || common < feed_.saved_from.value_or(LogPosition(INT64_MAX))) {
+    kept_from_ = LogPosition(opened->begin);
+    kept_to_ = LogPosition(opened->kept);
+    fork_era_ = lineage->era().id;
+    if (!fork_) checked_to_ = kept_from_;
     if (std::exchange(fork_, common) == common)
       retry_us_ = context_.clock.steady_us() + kCompareAgainUs;
     problem_.clear();

@@ -36,6 +36,7 @@ class FeedFollower {
   bool is_flowing() const { return feed_.is_flowing; }
   // Where this log departs from the primary's. Only a rejoin continues from there.
   const std::optional<LogPosition>& fork() const { return fork_; }
+  const std::string& fork_era() const { return fork_era_; }  // the primary's, at that comparison
   const std::string& problem() const { return problem_; }
   bool has_failed_lately(const raft::MemberId& id) const {
     return id == failed_source_ && context_.clock.steady_us() < failed_until_us_;
@@ -57,6 +58,7 @@ class FeedFollower {
 
   replog::SiteRole role() const { return replog::SiteRole(storage_.replica()); }
   bool state_may_differ(const raft::Membership& lineage) const;
+  bool is_kept_log_intact();
   void call(protocol::Command request, Handler handler);
   void request_next();
   void fail(const Error& error);
@@ -73,6 +75,9 @@ class FeedFollower {
   Feed feed_;
   std::uint64_t feed_number_ = 0;
   std::optional<LogPosition> fork_;
+  std::string fork_era_;
+  // A rejoin keeps [kept_from_, kept_to_). Checks were requested up to `checked_to_`.
+  LogPosition kept_from_, kept_to_, checked_to_;
   std::string problem_;
   raft::MemberId failed_source_;
   std::int64_t retry_us_ = 0, failed_until_us_ = 0;

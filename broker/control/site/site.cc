@@ -73,7 +73,7 @@ void Site::step() {
   is_standby() ? act_as_standby() : act_as_primary();
   describe();
   publish();
-  repair_.set_source(front(false));
+  repair_.set_source(front(false), follower_);
   note_access_checks();
 }
 

@@ -74,6 +74,7 @@ class Site final : private LifecycleListener {
   std::string_view state() const;
   std::string problem() const;
   std::string link_problem() const;
+  std::string corruption_problem() const;
   bool has_whole_copy() const;
   std::vector<const SitePeer*> team() const;
   static raft::Membership voters_of(const std::vector<const SitePeer*>& team);

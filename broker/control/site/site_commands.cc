@@ -95,6 +95,7 @@ Result<void> Site::hand_over(const protocol::ChangeSiteHeader& wanted) {
   if (member.state != site_state::kFollowing || standby->rank() != own_.rank())
     return try_later(fmt::format("site {} is {}, and must be following. {}", member.site,
                                  member.state, member.problem));
+  if (const std::string text = corruption_problem(); !text.empty()) return keeps_role("{}", text);
   if (member.lag_bytes > kSwitchLagBytesMax)
     return try_later(fmt::format("site {} is {} bytes behind", member.site, member.lag_bytes));
   if (!staged_.is_done()) return try_later("restored segments are still being uploaded");

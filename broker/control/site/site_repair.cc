@@ -2,13 +2,15 @@
 #include "broker/control/site/site_repair.h"
 
 #include "base/rare_branch.h"
+#include "logging/log.h"
 #include "replog/log_repair.h"
 
 namespace gantry::broker {
 namespace {
 
+constexpr Logger kRepairLog("repair");
 constexpr std::chrono::seconds kCopyTimeout{30};
-// A primary's readers do not wait for a standby that has been away for longer.
+// Once the standby has been away for this long, an operator may accept a loss without it.
 constexpr std::int64_t kAwaitStandbyUs = 60'000'000;
 
 bool has_log_of(const SitePeer& peer, std::string_view era) {
@@ -25,28 +27,33 @@ void SiteRepair::start() {
       lifetime_.guard([this](LogPosition from, LogPosition to) { ask(from, to); });
 }
 
-void SiteRepair::set_source(const SitePeer* front) {
+void SiteRepair::set_source(const SitePeer* front, const FeedFollower& follower) {
   source_.clear();
-  const std::string& era = own_.membership.era().id;
-  if (front == nullptr || !has_log_of(own_, era) || !has_log_of(*front, era)) return;
+  era_ = follower.fork() ? follower.fork_era() : own_.membership.era().id;
+  shared_end_ = follower.fork().value_or(LogPosition(has_log_of(own_, era_) ? INT64_MAX : 0));
+  if (front == nullptr || shared_end_.v == 0 || !has_log_of(*front, era_)) return;
   source_ = front->address;
   had_source_us_ = context_.clock.steady_us();
 }
 
 void SiteRepair::ask(LogPosition from, LogPosition to) {
   if (source_.empty()) {
-    if (context_.clock.steady_us() - had_source_us_ < kAwaitStandbyUs) return;
+    if (own_.member.is_standby() || context_.clock.steady_us() - had_source_us_ < kAwaitStandbyUs)
+      return;
     return context_.loop.post(lifetime_.guard(
         [this, from, to] { context_.storage.log_repair().take_site_copy({from, to, {}}); }));
   }
-  if (std::exchange(is_asking_, true)) return;
-  protocol::RepairRange wanted{own_.membership.era().id, from.v, to.v};
+  if (from >= shared_end_ || std::exchange(is_asking_, true)) return;
+  protocol::RepairRange wanted{era_, from.v, std::min(to, shared_end_).v};
   clients_.remote.call(
       source_, make_request(protocol::RequestCode::kReadFeed, wanted), kCopyTimeout,
       lifetime_.guard([this, wanted, source = source_](Result<protocol::Command> received) {
         is_asking_ = false;
-        if (auto response = successful(std::move(received)))
-          return take(wanted, *std::move(response));
+        auto response = successful(std::move(received));
+        if (response) return take(wanted, *std::move(response));
+        static RateLimit limit(10'000);
+        kRepairLog.warn(limit, "the other site supplies no copy of the log at {}: {} source={}",
+                        wanted.from, response.error().message, source);
         // An external address may lead to another member next time.
         clients_.remote.close(source, "it supplies no copy");
       }));
@@ -54,7 +61,7 @@ void SiteRepair::ask(LogPosition from, LogPosition to) {
 
 void SiteRepair::take(const protocol::RepairRange& wanted, protocol::Command response) {
   auto range = protocol::read_fields<protocol::RepairRange>(protocol::to_view(response));
-  if (!range || !has_log_of(own_, wanted.era)) return;
+  if (!range || wanted.era != era_ || range->to > shared_end_.v) return;
   if (response.body.empty()) {
     range = wanted;
   } else {

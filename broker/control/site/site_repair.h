@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets the sites repair corrupt records from each other. Copies travel only while the standby is
-// following, because only then are both logs known to be equal. Log shard only.
+// Lets the sites repair corrupt records from each other. Copies travel only where both logs are
+// known to be equal: while the standby is following, or to a fenced member below its fork. Log
+// shard only.
 #pragma once
 
+#include "broker/control/site/feed_follower.h"
 #include "broker/control/site/feed_source.h"
 #include "broker/control/site/site_peers.h"
 
@@ -17,7 +19,7 @@ class SiteRepair {
 
   void start();
   // `front` speaks for the other site. It is null if that site is unreachable.
-  void set_source(const SitePeer* front);
+  void set_source(const SitePeer* front, const FeedFollower& follower);
   void serve(const protocol::RepairRange& wanted, const FeedSource::Respond& respond);
 
  private:
@@ -26,7 +28,9 @@ class SiteRepair {
 
   BrokerContext& context_;
   const SitePeer& own_;
-  std::string source_;  // its address; empty if there is none
+  std::string source_;      // its address; empty if there is none
+  std::string era_;         // the source's
+  LogPosition shared_end_;  // both logs are equal up to here
   std::int64_t had_source_us_ = 0;
   bool is_asking_ = false, is_serving_ = false;
   Lifetime lifetime_;

@@ -46,8 +46,28 @@ std::string Site::problem() const {
         Cause::kFenced,
         "this site may have messages that the primary lacks: run `gantry standby rejoin`");
   }
+  if (const std::string text = corruption_problem(); !text.empty())
+    return numbered(Cause::kDamagedLog, text);
   const std::string text = link_problem();
   return text.empty() ? text : numbered(Cause::kSiteLink, text);
+}
+
+// Corruption at this member that leaves the standby's copy incomplete.
+std::string Site::corruption_problem() const {
+  replog::Log& log = storage_.replica().log();
+  if (is_standby()) {
+    if (leader() != nullptr || !log.truncated_tail().exceeds(log.end())) return {};
+    return fmt::format("this copy ends at a corrupt record, and the later ones are only in {}",
+                       log.truncated_tail().directory());
+  }
+  const SitePeer* const standby = front(false);
+  if (standby == nullptr || !standby->member.is_standby()) return {};
+  const LogPosition copied(standby->member.end);
+  const replog::LogRepair& repair = storage_.log_repair();
+  if (!repair.is_damaged(copied, log.end()) && !repair.has_accepted_loss(copied, log.end()))
+    return {};
+  return fmt::format("site {} cannot copy past corrupt records at site {}", standby->member.site,
+                     own_.member.site);
 }
 
 std::string Site::link_problem() const {
@@ -64,11 +84,14 @@ std::string Site::link_problem() const {
   const std::string& site = other->member.site;
   if (!is_standby()) {
     if (!other->member.is_standby() || other->member.problem.empty()) return {};
+    if (cause_in(other->member.problem) == Cause::kDamagedLog) return {};  // the feed will mend it
     return fmt::format("site {} reports: {}", site, other->member.problem);
   }
   if (!follower_.problem().empty()) return follower_.problem();
   if (const auto parity = check_access_parity(own_, *other); !parity) return parity.error().message;
   if (const SitePeer* const leading = leader()) {
+    if (cause_in(leading->member.problem) == Cause::kDamagedLog)
+      return fmt::format("this site cannot copy past corrupt records at site {}", site);
     return leading->membership.origin.empty()
                ? fmt::format("site {} has not reached feature level {} yet", site,
                              state::kSitesLevel)

@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "logging/log.h"
+#include "replog/recovery_scan.h"
 
 namespace gantry::broker {
 namespace {
@@ -51,15 +52,33 @@ Result<bool> Surplus::save(LogPosition fork, bool accepts_loss) {
                                    context_.loop, log.files(), context_.clock,
                                    replog::CatchUpReader::Options{.range_bytes = 2 << 20}));
   job_->reader->on_unreadable = [this, accepts_loss](LogPosition at) {
-    job_->end = job_->next;
     job_->outcome = accepts_loss
-                        ? copy(*job_)
+                        ? skip_corrupt(*job_, at)
                         : make_error(ErrorCode::kCorrupt,
                                      fmt::format("the log is corrupt at {}; rejoin with "
-                                                 "--accept-loss to save only the part before",
+                                                 "--accept-loss to save only the intact records",
                                                  at.v));
   };
   return job_->outcome = copy(*job_);
+}
+
+Result<bool> Surplus::skip_corrupt(Job& job, LogPosition at) {
+  const replog::Log& log = context_.storage.log();
+  replog::ScanOptions options;
+  options.from = at + 1;
+  job.next = options.to = options.durable =
+      std::min(job.end, log.files().file_start(at) + log.file_bytes());
+  options.record_bytes_max = log.file_bytes();
+  options.skips_read_errors = true;
+  replog::EpochTable epochs = log.epochs();
+  const auto scan = replog::scan_log(log.files(), options, epochs,
+                                     [&](const protocol::RecordView& record) -> Result<void> {
+                                       job.next = record.position;
+                                       return make_error(ErrorCode::kBusy, "found");
+                                     });
+  if (!scan && scan.error().code != ErrorCode::kBusy) return std::unexpected(scan.error());
+  kSurplusLog.warn("corrupt records are not saved from={} to={}", at.v, job.next.v);
+  return copy(job);
 }
 
 // Writing blocks the shard, which is harmless because a fenced member serves no clients.

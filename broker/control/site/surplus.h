@@ -13,7 +13,7 @@ class Surplus {
   explicit Surplus(BrokerContext& context) : context_(context) {}
 
   // Begins or continues to save the log from `fork` on. Returns true once that is durable. With
-  // `accepts_loss`, it omits records that are trimmed, and everything from a corrupt record on.
+  // `accepts_loss`, it omits records that are trimmed or corrupt.
   Result<bool> save(LogPosition fork, bool accepts_loss);
   void reset() { job_.reset(); }
 
@@ -30,6 +30,7 @@ class Surplus {
   };
 
   Result<bool> copy(Job& job);
+  Result<bool> skip_corrupt(Job& job, LogPosition at);
 
   BrokerContext& context_;
   const std::string folder_ = context_.config.store_path_root_dir + "/surplus";

@@ -52,7 +52,7 @@ export const ZH_SERVER = {
   "Otherwise a failover changes what clients get.": "否则故障转移会改变客户端看到的行为。",
   "No member's lower value deletes anything.": "个别成员的较小值不会导致删除。",
   "Its store is corrupt: {}.": "其存储已损坏：{0}。",
-  "Start all members. If none has a copy: gantry tier skip-corrupt": "启动所有成员。若都没有副本：gantry tier skip-corrupt",
+  "Start all members and any standby. If none has a copy: gantry tier skip-corrupt": "启动所有成员及备用站点。若都没有副本：gantry tier skip-corrupt",
   "It has repaired corrupt data since its start (repairs: {}).": "它自启动以来修复过 {0} 次损坏的数据。",
   "Check its disk, and replace the member if this recurs.": "检查其磁盘；若再次发生，请替换该成员。",
   "{}={} is not supported. {}.": "不支持 {0}={1}。{2}。",
