@@ -5,6 +5,7 @@
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/read/offset_by_time.h"
 #include "broker/messaging/trace/group_explainer.h"
+#include "protocol/group_topics.h"
 #include "protocol/queue_names.h"
 #include "state/topic_rules.h"
 
@@ -204,7 +205,7 @@ protocol::GroupExplanation GroupExplainer::explain(LogLookup& lookup, const std:
     if ((!may || may(topic, access::kGet)) && ++count <= kExplainedTopicsMax)
       survey.add_topic(topic);
   }
-  if (const std::string dlq = state::dlq_topic(group); !may || may(dlq, access::kGet))
+  if (const std::string dlq = protocol::dlq_topic(group); !may || may(dlq, access::kGet))
     survey.add_dead_letters(dlq);
   return std::move(survey.result);
 }

@@ -12,6 +12,7 @@
 #include "broker/messaging/read/offset_by_time.h"
 #include "broker/messaging/trace/key_lookups.h"
 #include "broker/messaging/trace/timeline.h"
+#include "protocol/group_topics.h"
 #include "protocol/message_id.h"
 #include "protocol/queue_names.h"
 #include "state/topic_rules.h"
@@ -168,7 +169,7 @@ class MessageTracer::Search {
             fmt::format("Only {} groups are shown. Name the group.", kTracedGroupsMax));
       message.readers.emplace(group, queue);
       const std::string_view popped = protocol::subjects_of(queue).topic;
-      for (const std::string& topic : {protocol::retry_topic(group), state::dlq_topic(group),
+      for (const std::string& topic : {protocol::retry_topic(group), protocol::dlq_topic(group),
                                        protocol::pop_retry_topic_v2(group, popped)}) {
         if (exists(topic)) message.owners.insert_or_assign(topic, group);
       }
@@ -192,7 +193,7 @@ class MessageTracer::Search {
     }
     // A dead letter outlives its group's subscription and offsets.
     const auto& topics = context_.storage.state().topics().all();
-    auto topic = topics.lower_bound(std::string_view(state::dlq_topic(request_.group)));
+    auto topic = topics.lower_bound(std::string_view(protocol::dlq_topic(request_.group)));
     for (std::size_t count = 0; topic != topics.end() && count < kTracedGroupsMax;
          ++topic, ++count) {
       const std::string& name = (*topic)->topic_name;
