@@ -133,6 +133,20 @@ def drill(context):
     assert len(consumed(third, "T")) == 1 and not consumed(east, "T")
 
 
+@test("standby-commands.a-switch-waits-for-a-restarting-member")
+def restarting_member(context):
+    east, west = two_sites(context, members=3)
+    absent = west.group.followers(west.front())[0]
+    absent.kill()
+    east.wait("the refusal", lambda: "only 2 of" in east.ask("switch", to="west", onlyCheck="true").header.get("remark", ""))
+    switch = ("standby", "switch", "--to", "west", "--yes")
+    error = at(east, *switch, "--wait", "2s", status=1).stderr
+    assert "stopped waiting" in error and "--give-up-missing" in error, error
+    absent.start()
+    at(east, *switch)
+    west.await_state("primary")
+
+
 @test("standby-commands.promote-and-rejoin-three-members")
 def three_members(context):
     east, west = two_sites(context, members=3)

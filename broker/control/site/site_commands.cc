@@ -66,10 +66,12 @@ raft::Era Site::next_era(raft::Era::Kind kind, std::string site) const {
 Result<void> Site::check_takeover(const SitePeer& front, bool gives_up_missing) const {
   const protocol::SiteMember& member = front.member;
   if (member.members < member.members_expected && !gives_up_missing) {
-    return keeps_role(
+    auto refusal = keeps_role(
         "only {} of the {} members at site {} can take over: start or upgrade the others, or add "
         "--give-up-missing",
         member.members, member.members_expected, member.site);
+    // The primary hears of a restarted member later than its site does, so a switch waits.
+    return is_standby() ? refusal : try_later(refusal.error().message);
   }
   if (storage_.state().tier().is_enabled() && !front.has_tier_place)
     return keeps_role("site {} needs tierPlace, because this broker set offloads messages",
