@@ -3,6 +3,7 @@
 
 import contextlib
 import re
+import time
 
 from backup_tests import back_up, restored
 from harness.broker import Load, StartError, pull, read_queue
@@ -108,8 +109,10 @@ def absent_standby(context):
             send_one(client, topic, topic.encode() * 2000, properties)
     west.await_copy_of(east)
     east.link.cut()
+    began = time.monotonic()
     corrupt(primary, *(page_of(primary, body) for body in (acked[0, 5], b"timer" * 2000, b"delayed" * 2000)))
     east.wait("the report", lambda: next_offset(primary, 5) and "no member has a copy" in primary.log_text())
+    assert time.monotonic() - began > 60
     assert next_offset(primary, 5) == 5
     east.link.heal()
     check_consumer(primary, "T", acked)
