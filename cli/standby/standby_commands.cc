@@ -149,6 +149,7 @@ class StandbyCommand {
       losses.push_back({{"set", set},
                         {"asOfMs", front->as_of_ms},
                         {"lagBytes", front->lag_bytes},
+                        {"problem", front->problem},
                         {"groupsToReset", front->groups_to_reset}});
       // In an unfinished switch, this site already counts as the primary.
       const std::string writer =

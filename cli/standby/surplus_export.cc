@@ -47,7 +47,11 @@ Result<void> export_set(Context& context, const SurplusSource& source, bool all_
   if (!settings) return std::unexpected(settings.error());
   auto levels = config::parse_delay_levels(settings->value("messageDelayLevel"));
   if (!levels) return std::unexpected(levels.error());
-  SurplusFilter filter(LogPosition(set.fork), storage::DelayLevels(*std::move(levels)),
+  const std::int64_t file_bytes =
+      parse_bytes(settings->value("mappedFileSizeCommitLog")).value_or(0);
+  if (file_bytes <= 0)
+    return make_error(ErrorCode::kCorrupt, source.address + " reports no mappedFileSizeCommitLog");
+  SurplusFilter filter(LogPosition(set.fork), file_bytes, storage::DelayLevels(*std::move(levels)),
                        all_commits);
   const auto preview = [&](const protocol::RecordView& record) {
     filter.preview(record);
@@ -65,7 +69,7 @@ Result<void> export_set(Context& context, const SurplusSource& source, bool all_
   GANTRY_TRY(read_surplus(context, source, preview));
   GANTRY_TRY(read_surplus(context, source, write));
   set.left_out = filter.left_out();
-  set.missing_bytes = filter.missing_bytes();
+  set.missing_bytes = filter.missing_bytes(LogPosition(source.term_and_end.second));
   return {};
 }
 
@@ -73,8 +77,8 @@ void warn_of_surplus_doubts(Context& context, const std::vector<ExportedSet>& se
   constexpr std::int64_t kOneIncidentMs = 3'600'000;
   for (const ExportedSet& set : sets) {
     if (set.missing_bytes > 0) {
-      context.warn(fmt::format("{}: the first {} bytes after the fork were expired or corrupt",
-                               set.name, set.missing_bytes));
+      context.warn(fmt::format("{}: {} bytes after the fork were expired or corrupt", set.name,
+                               set.missing_bytes));
     }
     const auto is_much_later = [&](const ExportedSet& other) {
       return other.first_ms > set.last_ms + kOneIncidentMs;

@@ -50,12 +50,21 @@ SurplusFilter::TimerName SurplusFilter::timer_name(const protocol::RecordView& r
 }
 
 void SurplusFilter::preview(const protocol::RecordView& record) {
-  if (!missing_bytes_) {
-    // A gap that the record would not have fitted into is the padding at the end of a log file.
-    const std::int64_t gap = record.position - fork_;
-    missing_bytes_ = std::cmp_less(gap, record.total_size + protocol::kBlankHeaderBytes) ? 0 : gap;
-  }
+  const std::int64_t gap = record.position - previewed_end_;
+  // A log file ends with padding if the next record did not fit.
+  const bool is_padding = record.position.v % file_bytes_ == 0 &&
+                          std::cmp_less(gap, record.total_size + protocol::kBlankHeaderBytes);
+  if (gap > 0 && !is_padding) gaps_.emplace(record.position, previewed_end_);
+  previewed_end_ = record.position + static_cast<std::int64_t>(record.total_size);
+  if (record.topic == state::kScheduleTopic)
+    delayed_.emplace(record.queue_id + 1, record.queue_offset);
   if (is_recall_record(record) && !is_copy(record)) recalls_.emplace(timer_name(record), false);
+}
+
+std::int64_t SurplusFilter::missing_bytes(LogPosition end) const {
+  std::int64_t bytes = std::max<std::int64_t>(end - previewed_end_, 0);
+  for (const auto& [to, from] : gaps_) bytes += to - from;
+  return bytes;
 }
 
 bool SurplusFilter::leave_out(LeftOut reason) {
@@ -65,12 +74,18 @@ bool SurplusFilter::leave_out(LeftOut reason) {
 
 // The original of a copy is either among these records or at the new primary.
 bool SurplusFilter::is_copy(const protocol::RecordView& record) const {
-  const auto survives = [&](LogPosition at) { return at < fork_ || at >= fork_ + missing_bytes(); };
+  const auto survives = [&](LogPosition at) {
+    const auto gap = gaps_.upper_bound(at);
+    return gap == gaps_.end() || at < gap->second;
+  };
   const storage::RecordStep step = storage::step_in(record.prepared_transaction_offset);
   if (const auto* delivery = std::get_if<storage::TimerStep>(&step))
     return survives(delivery->timer);
   if (const auto* move = std::get_if<storage::TimerMove>(&step)) return survives(move->from);
-  return std::holds_alternative<storage::DelayStep>(step);
+  // This step does not name the original's position, so any earlier gap may have contained it.
+  const auto* delay = std::get_if<storage::DelayStep>(&step);
+  return delay != nullptr && (gaps_.empty() || record.position < gaps_.begin()->first ||
+                              delayed_.contains({delay->level, delay->scheduled}));
 }
 
 bool SurplusFilter::admits_transaction_end(const protocol::RecordView& record, LogPosition half) {

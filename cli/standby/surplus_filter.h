@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "client/send_request.h"
 #include "protocol/record.h"
@@ -30,16 +31,20 @@ enum class LeftOut : std::uint8_t {
 // Pass all records in log order to preview(), and then again to take().
 class SurplusFilter {
  public:
-  SurplusFilter(LogPosition fork, storage::DelayLevels levels, bool keeps_earlier_commits)
-      : fork_(fork), levels_(std::move(levels)), keeps_earlier_commits_(keeps_earlier_commits) {}
+  SurplusFilter(LogPosition fork, std::int64_t file_bytes, storage::DelayLevels levels,
+                bool keeps_earlier_commits)
+      : fork_(fork),
+        file_bytes_(file_bytes),
+        levels_(std::move(levels)),
+        keeps_earlier_commits_(keeps_earlier_commits) {}
 
   void preview(const protocol::RecordView& record);
   std::optional<client::OutgoingMessage> take(const protocol::RecordView& record);
 
   // After the last take(). It has no counts of 0.
   std::map<LeftOut, std::int64_t> left_out() const;
-  // What retention had removed between the fork and the first record.
-  std::int64_t missing_bytes() const { return missing_bytes_.value_or(0); }
+  // The size of the expired or corrupt ranges between the fork and `end`, where the log ended.
+  std::int64_t missing_bytes(LogPosition end) const;
 
  private:
   using TimerName = std::tuple<std::string, std::string, std::string>;
@@ -52,10 +57,13 @@ class SurplusFilter {
   std::int64_t due_ms(const protocol::RecordView& record) const;
 
   const LogPosition fork_;
+  const std::int64_t file_bytes_;
   const storage::DelayLevels levels_;
   const bool keeps_earlier_commits_;
-  std::optional<std::int64_t> missing_bytes_;
-  std::map<TimerName, bool> recalls_;  // true once the recalled timer was seen
+  LogPosition previewed_end_ = fork_;
+  std::map<LogPosition, LogPosition> gaps_;                 // end -> start of each missing range
+  std::set<std::pair<std::int32_t, QueueOffset>> delayed_;  // level and offset of each original
+  std::map<TimerName, bool> recalls_;                       // true once the recalled timer was seen
   std::set<LogPosition> open_halves_;
   std::set<LogPosition> earlier_halves_;  // relocated from before the fork
   std::map<LeftOut, std::int64_t> left_out_;

@@ -251,6 +251,7 @@ def surplus(context):
     [saved] = result(east, "standby", "rejoin", "--save", file)["surplus"]["sets"]
     once = dict.fromkeys(("openTransactions", "earlierCommits", "earlierRecalls", "rolledBack", "recalled"), 1)
     assert saved["leftOut"].pop("internal") and saved["leftOut"] == {**once, "copies": 2, "retries": 2}, saved
+    assert saved["missingBytes"] == 0
     assert file.stat().st_mode & 0o777 == 0o600
     assert "File exists" in at(east, "standby", "surplus", file, status=1).stderr
     assert "Saved 13 messages" in at(east, "standby", "surplus", context.work / "all", "--all-commits").stdout

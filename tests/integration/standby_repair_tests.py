@@ -5,17 +5,22 @@ import contextlib
 import re
 import time
 
+from access_tests import ADMIN, FIRST_USER, MEMBERS
 from backup_tests import back_up, restored
 from harness.broker import Load, StartError, pull, read_queue
 from harness.runner import test
 from harness.sites import two_sites
+from harness.tiered_sets import HALF, end_transaction
 from harness.tiered_sets import send as send_one
 from harness.wait import until
+from light_retention_tests import bodies, pop
 from repair_tests import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, send, tiered_settings
 from snapshot_tests import delete_old_files
 from standby_command_tests import at, result
 from standby_tests import surplus_of
 from tier_tests import offload
+from upgrade_tests import secret_setting
+from wire import remoting
 
 SMALL_FILES = "mappedFileSizeCommitLog=1048576"
 SKIP_CORRUPT = 290013
@@ -63,6 +68,26 @@ def repairs(context):
     check_consumer(new, "T", acked)
     back_up(new, context.work / "backup")
     check_consumer(restored(context, context.work / "backup", SMALL_FILES).leader(), "T", acked)
+
+
+@test("standby.a-secured-set-of-three-repairs-popped-and-half-messages-from-the-other-site")
+def whole_set(context):
+    secured = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, secret_setting(context))
+    east, west = two_sites(context, SMALL_FILES, *secured, members=3, user=ADMIN)
+    plain, pending = b"plain" * 2000, b"half" * 2500
+    with remoting.Connection(east.group.leader().address, user=ADMIN) as client:
+        send_one(client, "plain", plain)
+        half = send_one(client, "half", pending, HALF)
+        send_one(client, "last", b"last")
+    west.await_copy_of(east)
+    for member in east.group.members:
+        corrupt(member, page_of(member, plain), page_of(member, pending))
+    west.await_copy_of(east)
+    with remoting.Connection(east.group.leader().address, user=ADMIN) as client:
+        east.wait("the commit", lambda: end_transaction(client, half) == 0)
+        for topic, body in ("plain", plain), ("half", pending):
+            assert bodies(east.wait(topic, lambda topic=topic: pop(client, topic, "G", initMode="0"))) == [body]
+    assert "source=the other site" in east.group.leader().log_text()
 
 
 @test("standby.an-upload-takes-a-corrupt-record-from-the-standby")
@@ -140,6 +165,8 @@ def corrupt_rejoin(context):
     assert "--accept-loss" in at(east, "standby", "rejoin", status=1).stderr
     east.change("rejoin", "following", acceptLoss="true")
     assert sorted(surplus_of(east)) == extra
+    [saved] = result(east, "standby", "surplus", context.work / "surplus")["sets"]
+    assert saved["messages"] == len(extra) and 0 < saved["missingBytes"] < 300, saved
     for member in new, old:
         check_consumer(member, "T", acked)
 
@@ -191,7 +218,8 @@ def crashed_standby(context):
     west.await_problem("commitlog/truncated")
     until("the registration", west.listed)
     assert "commitlog/truncated" in at(west, "standby", "promote", status=2).stdout
-    west.promote()
+    [loss] = result(west, "standby", "promote", "--accept-loss")["loss"]
+    assert "commitlog/truncated" in loss["problem"]
     standby.stop()
     standby.start()
     [kept] = standby.store.glob("commitlog/truncated-*/0*")

@@ -12,7 +12,7 @@
 namespace gantry::cli {
 namespace {
 
-// The fork is at 1000.
+// The fork is at 1000, and the second log file starts at 1107.
 struct SurplusLog {
   void add(std::int64_t at, std::string_view topic, std::string_view body,
            const storage::RecordStep& step = {}) {
@@ -33,7 +33,7 @@ struct SurplusLog {
     return all;
   }
   std::vector<protocol::RecordView> records;
-  SurplusFilter filter{LogPosition(1000), storage::DelayLevels({1000}), false};
+  SurplusFilter filter{LogPosition(1000), 1107, storage::DelayLevels({1000}), false};
 };
 
 TEST(Surplus, ARelocatedRecordBelongsWhereItsOriginalWas) {
@@ -61,11 +61,24 @@ TEST(Surplus, ACopyReplacesAnOriginalThatRetentionRemoved) {
   log.add(5000, state::kTimerTopic, "a", storage::TimerMove{LogPosition(2000)});
   log.add(5100, "T", "a", storage::TimerStep{LogPosition(5000)});
   EXPECT_EQ(log.bodies(), "a");
-  EXPECT_EQ(log.filter.missing_bytes(), 4000);
+  EXPECT_EQ(log.filter.missing_bytes(LogPosition(5200)), 4000);
 
   SurplusLog padded;
   padded.add(1107, "T", "a");
-  EXPECT_EQ(padded.filter.missing_bytes(), 0);
+  EXPECT_EQ(padded.filter.missing_bytes(LogPosition(1207)), 0);
+}
+
+TEST(Surplus, ACopyReplacesACorruptOriginal) {
+  SurplusLog log;
+  log.add(1000, "T", "from before the fork", storage::DelayStep{2, QueueOffset(0)});
+  log.add(1107, state::kScheduleTopic, "a");
+  log.add(1407, state::kTimerTopic, "b");
+  log.add(1507, "T", "a", storage::DelayStep{1, QueueOffset(0)});
+  log.add(1607, "T", "b", storage::TimerStep{LogPosition(1407)});
+  log.add(1707, "T", "c", storage::TimerStep{LogPosition(1207)});
+  log.add(1857, "T", "d", storage::DelayStep{1, QueueOffset(1)});
+  EXPECT_EQ(log.bodies(), "abcd");
+  EXPECT_EQ(log.filter.missing_bytes(LogPosition(1960)), 200 + 50 + 3);
 }
 
 TEST(Surplus, TheHighestTermWinsOverTheLongestFile) {
