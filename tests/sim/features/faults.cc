@@ -70,6 +70,9 @@ void Faults::inject(Feature fault, std::int64_t for_ms) {
       return cut_link(member.ip, kClientIp);
     case kBrokenConnections:
       return reset_connections(dice_.one_in(2) ? member.ip : kClientIp);
+    case kStalledConnections:
+      for (const Member& other : cluster_.members) stall_connections(other.ip, member.ip);
+      return;
     case kNameserverKills:
       return dice_.among(cluster_.name_servers).reset();
     case kCorruption:

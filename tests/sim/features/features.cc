@@ -20,10 +20,10 @@ Features draw_features(std::uint64_t seed) {
 
 Features consistent(Features features) {
   constexpr std::pair<Feature, Feature> kNeeds[] = {
-      {kMemberSettings, kReplicas}, {kRecovery, kReplicas},     {kCorruption, kReplicas},
-      {kRecalls, kTimers},          {kDeadLetters, kRetries},   {kRetention, kHours},
-      {kTopicRetention, kHours},    {kBucketOutages, kTiering}, {kSwitches, kStandby},
-      {kPromotions, kStandby}};
+      {kMemberSettings, kReplicas}, {kRecovery, kReplicas},          {kCorruption, kReplicas},
+      {kRecalls, kTimers},          {kDeadLetters, kRetries},        {kRetention, kHours},
+      {kTopicRetention, kHours},    {kBucketOutages, kTiering},      {kSwitches, kStandby},
+      {kPromotions, kStandby},      {kStalledConnections, kReplicas}};
   for (const auto& [feature, needed] : kNeeds)
     features[feature] = features[feature] && features[needed];
   // These combinations lose data under any algorithm.

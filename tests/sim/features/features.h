@@ -71,6 +71,7 @@ enum Feature : std::uint8_t {
   kBucketOutages,
   kFullDisks,
   kCorruption,
+  kStalledConnections,
   kFeatureCount
 };
 inline constexpr auto kFeatureNames = std::to_array<std::string_view>({"replicas",
@@ -131,7 +132,8 @@ inline constexpr auto kFeatureNames = std::to_array<std::string_view>({"replicas
                                                                        "nameserver-kills",
                                                                        "bucket-outages",
                                                                        "full-disks",
-                                                                       "corruption"});
+                                                                       "corruption",
+                                                                       "stalled-connections"});
 static_assert(kFeatureNames.size() == kFeatureCount);
 
 using Features = std::bitset<kFeatureCount>;

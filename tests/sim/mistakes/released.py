@@ -40,7 +40,7 @@ MISTAKES = [
         "broker/frontend/forwarding/fence.cc",
         "token.term == term && token.epoch == highest",
         "true",
-        needs="replicas,grpc-send,partitions",
+        needs="grpc-send,stalled-connections",
     ),
     Mistake(
         "a trace context defeats deduplication",

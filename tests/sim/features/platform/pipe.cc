@@ -8,7 +8,7 @@ namespace gantry::featuresim {
 
 namespace {
 
-constexpr std::int64_t kRetransmitMs = 200, kDialTimeoutMs = 3000;
+constexpr std::int64_t kRetransmitMs = 200, kDialTimeoutMs = 3000, kProxyTimeoutMs = 1000;
 
 struct Port {
   Process& process;
@@ -18,13 +18,24 @@ struct Port {
 std::map<std::string, std::weak_ptr<Port>> ports;
 std::set<std::pair<std::string, std::string>> cut_links;
 std::vector<std::shared_ptr<Pipe>> pipes;
+std::set<const Pipe*> stalled_pipes;
 std::int64_t latency_max_us = 500;
 
 }  // namespace
 
 void cut_link(const std::string& from, const std::string& to) { cut_links.emplace(from, to); }
-void heal_links() { cut_links.clear(); }
 void set_latency_max_us(std::int64_t us) { latency_max_us = us; }
+
+void stall_connections(const std::string& from, const std::string& to) {
+  for (const auto& pipe : pipes) {
+    if (pipe->local.host == from && pipe->peer.host == to) stalled_pipes.insert(pipe.get());
+  }
+}
+
+void heal_links() {
+  cut_links.clear();
+  stalled_pipes.clear();
+}
 
 void reset_connections(const std::string& ip) {
   for (const auto& pipe : pipes) {
@@ -90,7 +101,9 @@ void Pipe::queue(Segment segment) {
 }
 
 void Pipe::transmit(std::int64_t stuck_ms) {
-  if (!cut_links.empty() && cut_links.contains({local.host, peer.host})) {
+  const bool is_stalled = stalled_pipes.contains(this);
+  if (is_stalled && stuck_ms > kProxyTimeoutMs) close();
+  if (is_stalled || (!cut_links.empty() && cut_links.contains({local.host, peer.host}))) {
     if (stuck_ms > silence_max_ms) {
       close();
       outbox_ = {std::nullopt};

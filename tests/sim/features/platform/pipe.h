@@ -52,6 +52,9 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
 
 // Packets from one machine to the other are dropped.
 void cut_link(const std::string& from, const std::string& to);
+// Models a proxy that stalls. The sender's open connections time out, but the written
+// bytes still arrive when the links heal. New connections work, so they overtake those bytes.
+void stall_connections(const std::string& from, const std::string& to);
 void heal_links();
 void set_latency_max_us(std::int64_t us);
 // Closes all connections of the machine, and drops what they have not transmitted.
