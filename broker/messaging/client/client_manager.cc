@@ -7,10 +7,12 @@
 #include <tuple>
 #include <utility>
 
+#include "base/rare_branch.h"
 #include "broker/common/memory_budgets.h"
 #include "broker/messaging/append/topic_resolver.h"
 #include "broker/messaging/client/client_footprint.h"
 #include "logging/log.h"
+#include "replog/replica.h"
 #include "runtime/process_limits.h"
 #include "state/footprint.h"
 #include "state/name_rules.h"
@@ -22,10 +24,11 @@ using protocol::ResponseCode;
 constexpr Logger kLog("clients");
 constexpr std::chrono::milliseconds kExpiryPeriod{10000};
 constexpr std::chrono::milliseconds kReplicatorPeriod{500};
-// How often a follower checks for a silent leader, and how many Raft ticks count as silence. Both
-// are small, so that consumers are told to rebalance before an election starts.
+// How often a follower checks for a silent leader, and how long a silence must last. The limit
+// spans several Raft heartbeats, but consumers are still told to rebalance before an election
+// starts.
 constexpr std::chrono::milliseconds kSilenceCheckPeriod{100};
-constexpr int kSilentLeaderTicks = 4;
+constexpr std::chrono::milliseconds kLeaderSilenceMax{400};
 // The minimum time between rebalances caused by a silent leader, and from startup to the first. A
 // restarted follower needs 30 s to hear from every consumer. A rebalance before then would make the
 // unknown consumers give up their queues.
@@ -126,10 +129,10 @@ void ClientManager::on_leading(Term /*term*/) {
 // s, so it finds out while the election is still running.
 void ClientManager::wake_consumers_of_silent_leader() {
   const std::int64_t now_us = context_.clock.steady_us();
-  if (consumers_.empty() || now_us < may_wake_us_ ||
-      context_.storage.raft().leader_silent_ticks() < kSilentLeaderTicks) {
-    return;
-  }
+  const auto silence =
+      context_.storage.raft().leader_silent_ticks() * replog::ReplicaOptions().tick;
+  if (consumers_.empty() || now_us < may_wake_us_ || silence < kLeaderSilenceMax) return;
+  note_rare<"a silent leader makes consumers rebalance">();
   may_wake_us_ = now_us + kWakeIntervalUs;
   for (const auto& [name, group] : consumers_) {
     if (is_notified(name, group)) notify_group_soon(name);

@@ -2,6 +2,7 @@
 // The one scenario that all seeds run (docs/simulation.md).
 #include <fmt/core.h>
 
+#include "base/rare_branch.h"
 #include "tests/sim/features/audit.h"
 #include "tests/sim/features/clients/clients.h"
 #include "tests/sim/features/faults.h"
@@ -34,7 +35,11 @@ class Scenario {
       check_standby(cluster_);
     }
     const int first_calm = static_cast<int>(ledger_.messages.size());
+    auto& has_woken = rare_branch<"a silent leader makes consumers rebalance">.is_reached;
+    const bool had_woken = has_woken.exchange(false);
     compare_lag();
+    if (has_woken.exchange(had_woken))
+      violate("no false alarm", "a follower takes its healthy leader for silent");
     workload_.is_over = true;
     sleep_ms(16 * kSecond);  // for the last long polls
     if (has(kHistory)) check_history(cluster_.history, workload_, ledger_, first_calm);

@@ -1,11 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Mistakes that a replicated log can have. Those that are too rare for `raft_sim` name another finder."""
+"""Mistakes that a replicated broker can have. Those that are too rare for `raft_sim` name another finder."""
 
 from planting import Edit, Mistake
 
 LEADING, ELECTION, FOLLOWING = "libs/raft/leading.cc", "libs/raft/election.cc", "libs/raft/following.cc"
 
 MISTAKES = [
+    Mistake(
+        "one heartbeat interval counts as silence",
+        "broker/messaging/client/client_manager.cc",
+        "silence < kLeaderSilenceMax",
+        "silence < kLeaderSilenceMax / 4",
+        finder="features",
+        needs="replicas",
+    ),
     Mistake(
         "a prior term is committed by counting",
         LEADING,
