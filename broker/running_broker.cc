@@ -174,7 +174,6 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
         requests_.serve(*requests_.find(request.code), exchange);
       },
       [this] { messaging_.pulls.send_away(); }};
-  HistoryReporter history_reporter_{context_, shard_, leader_route_, messaging_.deliveries};
   MembershipManager members_{context_, *storage_, peers_};
   RemovalWatch removal_{context_, peers_, dependencies_.on_removed};
   MemberRelay member_relay_{context_, peers_};
@@ -186,6 +185,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
                          return hello ? state::TierSettings::of(hello->tier_settings)
                                       : std::nullopt;
                        }};
+  HistoryReporter history_reporter_{context_, shard_, leader_route_, messaging_.deliveries};
   MemoryPressureHandler memory_{config_,         shard_,   context_.clock,
                                 storage_->log(), buffers_, runtime::process_limits().memory_bytes};
   BackupSource backups_{context_, buckets_};
