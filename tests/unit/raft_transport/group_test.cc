@@ -189,8 +189,8 @@ class GroupMember final : public replog::LogListener, public replog::ReplicaList
 
   void close_store() {
     replica->stop();
-    log.reset();
     replica.reset();
+    log.reset();
   }
 
   void open_transport(std::uint16_t port) {
