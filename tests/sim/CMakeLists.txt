@@ -4,11 +4,13 @@ gantry_executable(NAME raft_sim SRCS clock_faults.cc cluster.cc consumers.cc exp
                        scenario.cc set_api.cc stranger.cc takers.cc
                   DEPS broker_app sidecar_app sim LINK CLI11::CLI11)
 set(raft_seeds 20)
+set(more_raft_seeds 100)
 set(pod_seeds 200)
 set(tier_seeds 10)
 set(raft_timeout 900)
 if(GANTRY_SANITIZE)
   set(raft_seeds 100)
+  set(more_raft_seeds 0)  # raft_sim already runs them
   set(pod_seeds 50)
   set(tier_seeds 5)
   set(raft_timeout 1800)
@@ -22,7 +24,7 @@ add_test(NAME tier_sim COMMAND raft_sim --generation 101 --seeds ${tier_seeds})
 add_test(NAME dedup_sim COMMAND raft_sim --generation 102 --seeds ${tier_seeds})
 set_tests_properties(pod_churn_sim tier_sim dedup_sim PROPERTIES LABELS "sim;product" TIMEOUT 900 COST 900)
 # More seeds, and some that differ from run to run: only in ./dev test full.
-add_test(NAME raft_sim_fresh COMMAND raft_sim --seeds 100 --fresh 20)
+add_test(NAME raft_sim_fresh COMMAND raft_sim --seeds ${more_raft_seeds} --fresh 20)
 add_test(NAME pod_churn_sim_more COMMAND raft_sim --generation 100 --seeds 1000)
 add_test(NAME tier_sim_more COMMAND raft_sim --generation 101 --seeds 30)
 add_test(NAME dedup_sim_more COMMAND raft_sim --generation 102 --seeds 30)
