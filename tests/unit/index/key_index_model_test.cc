@@ -102,7 +102,10 @@ class World {
     index_ = std::move(*index);
     EXPECT_LE(index_->feed_position(), log_.end());
     EXPECT_GE(index_->feed_position(), log_.begin());
-    EXPECT_EQ(index_->durable_up_to(), index_->feed_position());
+    // A background merge can find a corrupt run at any time, which lowers the durable position.
+    const LogPosition feed = index_->feed_position(), durable = index_->durable_up_to();
+    EXPECT_LE(durable, feed);
+    EXPECT_TRUE(durable == feed || index_->stats().damaged_runs > 0);
   }
 
   // Half of the time the log loses its end as well.
