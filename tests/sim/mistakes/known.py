@@ -84,7 +84,6 @@ MISTAKES = [
         LEADING,
         "if («memberships_.pending(commit_)») { return make_error(ErrorCode::kConflict",
         "false",
-        finder="scripts",
     ),
     Mistake(
         "a change of the membership before a commit in the own term",
@@ -101,7 +100,7 @@ MISTAKES = [
         finder="core",
     ),
     Mistake("a cut leaves the memberships", FOLLOWING, "epochs_.truncate(at); «memberships_.truncate(at);»", ""),
-    Mistake("every refusal sends a whole window", "libs/raft/progress.cc", "window_ = 1;", "", finder="core"),
+    Mistake("every refusal sends a whole window", "libs/raft/progress.cc", "window_ = 1;", ""),
     Mistake(
         "the directory of a new topic is not synced",
         "libs/index/consume_queue.cc",
