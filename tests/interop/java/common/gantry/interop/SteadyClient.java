@@ -3,10 +3,11 @@ package gantry.interop;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.BitSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -30,10 +31,12 @@ import org.apache.rocketmq.common.message.Message;
 final class SteadyClient {
     private static final long DRAIN_MILLIS = 60_000;
     private static final long LOOK_MILLIS = 10;
+    private static final Pattern OWN_BODY = Pattern.compile("java-(\\d+)");
 
     private final PrintStream out;
-    private final Set<String> acked = new HashSet<>();
-    private final Set<String> got = new HashSet<>();
+    // One bit per message, because a long run has more bodies than fit in the heap.
+    private final BitSet acked = new BitSet();
+    private final BitSet got = new BitSet();
 
     private SteadyClient(PrintStream out) {
         this.out = out;
@@ -126,14 +129,21 @@ final class SteadyClient {
         }
     }
 
+    private static void mark(BitSet numbers, String body) {
+        Matcher own = OWN_BODY.matcher(body);
+        if (own.matches()) {
+            numbers.set(Integer.parseInt(own.group(1)));
+        }
+    }
+
     private synchronized void acked(String body, SendResult result) {
-        acked.add(body);
+        mark(acked, body);
         say("ACK " + result.getMessageQueue().getQueueId() + " " + result.getQueueOffset() + " " + body);
         notifyAll();
     }
 
     private synchronized void got(String body) {
-        got.add(body);
+        mark(got, body);
         say("GOT " + body);
         notifyAll();
     }
@@ -141,7 +151,7 @@ final class SteadyClient {
     /** What does not come in time is for the reader of ACK and GOT to notice. */
     private synchronized void drain() throws InterruptedException {
         long deadline = System.currentTimeMillis() + DRAIN_MILLIS;
-        while (!got.containsAll(acked) && System.currentTimeMillis() < deadline) {
+        while (!acked.stream().allMatch(got::get) && System.currentTimeMillis() < deadline) {
             wait(DRAIN_MILLIS / 100);
         }
     }
