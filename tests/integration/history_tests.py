@@ -346,8 +346,10 @@ def dropping(context):
     leader.kill()
     other.kill()
     reader = Client(survivor)
-    for _ in range(3000):
+    for number in range(3000):
         assert reader.ask(11, "T", "g", subscription="A").code == 0
+        if number < 600:
+            time.sleep(0.001)  # identical deliveries within one millisecond are one event
     assert survivor.metric("gantry_history_dropped_rows_total") > 0
     other.start()
     until("the gap", lambda: b"events were dropped" in Client(group.leader()).call(290014, key="late").body, 120)

@@ -271,7 +271,7 @@ def crowded_pulls(context):
 
 @test("limits.locks-and-open-transactions-in-all")
 def kept(context):
-    broker = context.broker(NO_CHECKS, inside=little(context))
+    broker = context.broker(NO_CHECKS, "lockMaxLiveTime=3600s", inside=little(context))
     broker.start()
     broker.create_topic("Half", 1)
     half = send_ext("Half", 0, remoting.properties_text(transactional("KEY", "greedy")))

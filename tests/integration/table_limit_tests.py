@@ -417,7 +417,7 @@ def lite_lag(context):
 @test("limits.long-names")
 def long_names(context):
     """Limits that are numbers of entries hold with the longest names, too."""
-    broker = context.broker(inside=little(context))
+    broker = context.broker("lockMaxLiveTime=3600s", inside=little(context))
     broker.start()
 
     def lock(c, group, client):
