@@ -106,10 +106,24 @@ suite_races() {
   return "$status"
 }
 
-suite_upgrade() {
+# An empty commit stands for the default of earlier.sh. The second has deduplication and tiered storage.
+upgrade_commits=('' d3bab4d)
+upgrade_from() { # COMMIT
   local earlier
-  build release products && earlier=${GANTRY_EARLIER_BIN_DIR:-$(tools/dev/earlier.sh)} &&
+  earlier=${GANTRY_EARLIER_BIN_DIR:-$(GANTRY_EARLIER=$1 tools/dev/earlier.sh)} &&
     GANTRY_EARLIER_BIN_DIR=$earlier tests/integration/run --only '^upgrade\.'
 }
+suite_upgrade() {
+  local commits=("${upgrade_commits[@]}") commit status=0
+  [ -z "${GANTRY_EARLIER:-}${GANTRY_EARLIER_BIN_DIR:-}" ] || commits=("${GANTRY_EARLIER:-}")
+  build release products || return
+  for commit in "${commits[@]}"; do upgrade_from "$commit" || status=1; done
+  return "$status"
+}
 
-build_other_trees() { build dev all; build_races; tools/dev/earlier.sh; }
+build_other_trees() {
+  local commit
+  build dev all
+  build_races
+  for commit in "${upgrade_commits[@]}"; do GANTRY_EARLIER=$commit tools/dev/earlier.sh; done
+}
