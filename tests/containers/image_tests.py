@@ -41,7 +41,8 @@ def default_command():
 @test("image.testcontainers-for-java")
 def java():
     check_is_excerpt(example("docs/start/docker.md", "GenericContainer"), "java/testcontainers/Hello.java")
-    run_example("java/testcontainers", TESTCONTAINERS_CHECKS_DISABLE="true")  # the checks pull an image
+    # Testcontainers pulls an image for its checks and, inside a container, to find the host's address.
+    run_example("java/testcontainers", TESTCONTAINERS_CHECKS_DISABLE="true", TESTCONTAINERS_HOST_OVERRIDE="localhost")
 
 
 @test("image.testcontainers-for-python")
