@@ -106,7 +106,7 @@ suite_races() {
   return "$status"
 }
 
-# An empty commit stands for the default of earlier.sh. The second has deduplication and tiered storage.
+# An empty commit stands for the default of earlier.sh. The deduplication test needs the second.
 upgrade_commits=('' d3bab4d)
 upgrade_from() { # COMMIT
   local earlier
