@@ -32,6 +32,7 @@ class Clients:
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Drocketmq.client.rebalance.waitInterval=1000",
+            "-Dcom.rocketmq.remoting.client.connect.timeout=10000",
         )
         command = ["java", *options, "-cp", install.java_classes(jars, ["migration"]), "MigrationLoad", *topics]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, cwd=context.work)

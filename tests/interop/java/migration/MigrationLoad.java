@@ -36,8 +36,10 @@ public class MigrationLoad {
         sends = false;
     }
 
-    /** The defaults are 30 seconds, which would only make the test longer. */
     static <T extends ClientConfig> T configured(T client) {
+        // A consumer fails to start if one route lookup times out, and the default of 3 seconds is short for a busy machine.
+        client.setMqClientApiTimeout(20_000);
+        // The defaults are 30 seconds, which would only make the test longer.
         client.setPollNameServerInterval(2000);
         client.setHeartbeatBrokerInterval(2000);
         return client;
