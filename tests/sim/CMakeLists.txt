@@ -29,7 +29,7 @@ add_test(NAME pod_churn_sim_more COMMAND raft_sim --generation 100 --seeds 1000)
 add_test(NAME tier_sim_more COMMAND raft_sim --generation 101 --seeds 30)
 add_test(NAME dedup_sim_more COMMAND raft_sim --generation 102 --seeds 30)
 set_tests_properties(raft_sim_fresh pod_churn_sim_more tier_sim_more dedup_sim_more
-                     PROPERTIES LABELS "fresh;product" TIMEOUT 900 COST 800)
+                     PROPERTIES LABELS "fresh;product" TIMEOUT ${raft_timeout} COST 800)
 
 # The sanitizers do not follow its fibers.
 if(NOT GANTRY_SANITIZE)
