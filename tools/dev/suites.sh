@@ -106,7 +106,7 @@ suite_races() {
   return "$status"
 }
 
-# An empty commit stands for the default of earlier.sh. The deduplication test needs the second.
+# An empty commit stands for the default of earlier.sh. The tests of deduplication and tiered storage need the second.
 upgrade_commits=('' d3bab4d)
 upgrade_from() { # COMMIT
   local earlier

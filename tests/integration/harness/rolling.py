@@ -42,10 +42,11 @@ class Arrivals(Consumer):
 class RollingSet:
     """Three members of the earlier release; in the block, a producer and a consumer never stop."""
 
-    def __init__(self, context, *settings):
+    def __init__(self, context, *settings, inside=tuple):
         self.earlier = earlier_binaries()
         self.namesrv = NameServer(context)
-        self.group = Group(context, f"namesrvAddr={self.namesrv.address}", "compareStateInterval=200", *settings)
+        self.group = Group(context, f"namesrvAddr={self.namesrv.address}", "compareStateInterval=200", *settings,
+                           inside=inside)
         for member in self.group.members:
             member.binaries = self.earlier
         self.group.start()

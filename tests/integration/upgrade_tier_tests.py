@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Rolling upgrades of a broker set with tiered storage."""
+
+from harness.broker import check_acked
+from harness.rolling import RollingSet, earlier_binaries
+from harness.runner import Skip, test
+from harness.tiered_sets import PLACE, Site, recovery_point, uploads
+from harness.tool import gantry
+from harness.transactions import NO_CHECKS
+from tier_tests import SETTINGS, fill_files, log_of
+
+TIER_LEVEL = 13
+
+
+def require_tiered_storage(context):
+    broker = context.broker(store="probe")
+    broker.binaries = earlier_binaries()
+    broker.start()
+    level = RollingSet.level_of(broker)
+    broker.stop()
+    if level < TIER_LEVEL:
+        raise Skip("the earlier release has no tiered storage")
+
+
+def offload_step(rolling, step, level=None):
+    """Runs a step, and waits until the earlier steps' messages are only in the bucket.
+
+    The step's own open transactions may keep the rest of the local log."""
+    group = rolling.group
+    end = log_of(group.leader())["end"]
+    fill_files(group.leader(), 2)
+    rolling.live(step, level)
+    fill_files(group.leader(), 3)
+    uploads(group.leader())
+    group.until("the local logs to be trimmed", lambda: all(log_of(m)["begin"] >= end for m in group.members))
+    for member in group.members:
+        for topic, acked in rolling.kept.items():
+            check_acked(member, topic, acked)
+
+
+@test("upgrade.with-tiered-storage")
+def with_tiered_storage(context):
+    """Each release reads the other's segments, also after a rollback. A restore from the bucket has every message."""
+    require_tiered_storage(context)
+    site = Site(context)
+    inside = ["env", *(f"{name}={value}" for name, value in site.s3.variables.items())].copy
+    rolling = RollingSet(context, *SETTINGS, f"tierPlace={PLACE}", NO_CHECKS, inside=inside)
+    group = rolling.group
+    with rolling:
+        rolling.live("before")
+        offload_step(rolling, "earlier-uploads")
+        member = rolling.waiting()[0]
+        rolling.upgrade(member)
+        rolling.lead(member)
+        offload_step(rolling, "this-uploads")
+        fill_files(member, 2)  # the kill may interrupt an upload
+        rolling.restart(member, rolling.earlier, kill=True)
+        rolling.lead(member)
+        offload_step(rolling, "rolled-back")
+        while waiting := rolling.waiting():
+            rolling.upgrade(waiting[0])
+        offload_step(rolling, "after", rolling.risen())
+    rolling.check()
+    gantry(rolling.namesrv.address, "tier", "check", "--read", env=site.s3.variables)
+
+    fill_files(group.leader(), 2)
+    recovery_point(group.leader())
+    for member in group.members:
+        member.stop()
+    restored = site.restored(NO_CHECKS).leader()
+    for topic, acked in {**rolling.kept, "Steady": rolling.recorder.acked}.items():
+        check_acked(restored, topic, acked)
