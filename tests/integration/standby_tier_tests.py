@@ -18,7 +18,6 @@ TIERED = (*SETTINGS, f"tierPlace={PLACE}", "tierDeleteAfter=1", "tierRecoveryInt
 
 def with_bucket(context):
     bucket = tiered_sets.Site(context)
-    bucket.inside = ["env", *(f"{name}={value}" for name, value in bucket.s3.variables.items())].copy
     east, west = two_sites(context, *TIERED, linked=True, inside=bucket.inside)
     for broker in context.brokers:
         broker.expect_errors = FAILURES

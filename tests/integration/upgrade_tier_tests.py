@@ -43,8 +43,7 @@ def with_tiered_storage(context):
     """Each release reads the other's segments, also after a rollback. A restore from the bucket has every message."""
     require_tiered_storage(context)
     site = Site(context)
-    inside = ["env", *(f"{name}={value}" for name, value in site.s3.variables.items())].copy
-    rolling = RollingSet(context, *SETTINGS, f"tierPlace={PLACE}", NO_CHECKS, inside=inside)
+    rolling = RollingSet(context, *SETTINGS, f"tierPlace={PLACE}", NO_CHECKS, inside=site.inside)
     group = rolling.group
     with rolling:
         rolling.live("before")

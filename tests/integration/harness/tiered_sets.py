@@ -19,12 +19,15 @@ class Site:
     def __init__(self, context, name="site"):
         self.context, self.name, self.s3, self.stores = context, name, MockS3(context), 0
 
+    def inside(self):
+        """The prefix of a broker's command that gives it the bucket's address and keys."""
+        return ["env", *(f"{name}={value}" for name, value in self.s3.variables.items())]
+
     def group(self, *settings, members=1):
         """Not started."""
         settings = (*SETTINGS, f"tierPlace={PLACE}", *settings)
-        inside = ["env", *(f"{name}={value}" for name, value in self.s3.variables.items())].copy
-        group = (Group.of_one(self.context, *settings, inside=inside) if members == 1
-                 else Group(self.context, *settings, members=members, inside=inside))
+        group = (Group.of_one(self.context, *settings, inside=self.inside) if members == 1
+                 else Group(self.context, *settings, members=members, inside=self.inside))
         for member in group.members:
             self.stores += 1
             member.store, member.expect_errors = self.context.work / f"{self.name}{self.stores}", FAILURES
