@@ -66,6 +66,4 @@ def with_tiered_storage(context):
     recovery_point(group.leader())
     for member in group.members:
         member.stop()
-    restored = site.restored(NO_CHECKS).leader()
-    for topic, acked in {**rolling.kept, "Steady": rolling.recorder.acked}.items():
-        check_acked(restored, topic, acked)
+    rolling.check_member(site.restored(NO_CHECKS).leader())

@@ -169,11 +169,14 @@ class RollingSet:
         """After the block: all that was acknowledged is there, once, on every member, and nothing else."""
         self.group.converge()
         for member in members or self.group.members:
-            check_acked(member, "Steady", self.recorder.acked)
-            for topic, acked in self.kept.items():
-                check_acked(member, topic, acked)
-                there = sum(len(read_queue(member, topic, queue)) for queue in range(4))
-                assert there == len(acked), f"{there} messages in {topic} on {member.address} instead of {len(acked)}"
-            for topic, expected in (("Delayed", self.delayed), ("Decided", self.committed)):
-                found = read_queue(member, topic, 0).values()
-                assert sorted(found) == sorted(expected), f"{len(found)} messages in {topic} instead of {len(expected)}"
+            self.check_member(member)
+
+    def check_member(self, member):
+        check_acked(member, "Steady", self.recorder.acked)
+        for topic, acked in self.kept.items():
+            check_acked(member, topic, acked)
+            there = sum(len(read_queue(member, topic, queue)) for queue in range(4))
+            assert there == len(acked), f"{there} messages in {topic} on {member.address} instead of {len(acked)}"
+        for topic, expected in (("Delayed", self.delayed), ("Decided", self.committed)):
+            found = read_queue(member, topic, 0).values()
+            assert sorted(found) == sorted(expected), f"{len(found)} messages in {topic} instead of {len(expected)}"
