@@ -108,7 +108,10 @@ void RandomRun::step() {
   }
   if (what < 94) {
     Member* member = leader();
-    if (member != nullptr) group_.propose(*member, 5 + below(30), 1 + below(3));
+    if (member == nullptr) return;
+    // One draw per statement: compilers evaluate arguments in different orders.
+    const int count = 1 + below(3);
+    group_.propose(*member, 5 + below(30), count);
     return;
   }
   if (what < 98) return lives();
@@ -271,7 +274,8 @@ void RandomRun::operators() {
   Member* leads = leader();
   if (leads == nullptr) return;
   if (what < 70) return change(*leads);
-  if (group_.transfer(*leads, chance(50) ? MemberId() : any().id, chance(20))) ++outcome_.transfers;
+  const bool force = chance(20);
+  if (group_.transfer(*leads, chance(50) ? MemberId() : any().id, force)) ++outcome_.transfers;
 }
 
 // One leader, and every member it counts has its log and its commits.
