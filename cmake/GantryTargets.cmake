@@ -38,14 +38,6 @@ function(gantry_executable)
   _gantry_link(${A_NAME} DEPS ${A_DEPS} LINK ${A_LINK})
 endfunction()
 
-# Seconds after which ctest treats a test as hung. Sanitizers slow CPU-bound tests about tenfold.
-set(gantry_test_timeout 300)
-set(gantry_sim_timeout 900)
-if(GANTRY_SANITIZE)
-  set(gantry_test_timeout 900)
-  set(gantry_sim_timeout 2700)
-endif()
-
 function(gantry_test)
   cmake_parse_arguments(A "" "NAME;LABEL" "SRCS;DEPS;LINK" ${ARGN})
   add_executable(${A_NAME} ${A_SRCS})
@@ -53,7 +45,7 @@ function(gantry_test)
   _gantry_link(${A_NAME} DEPS ${A_DEPS} LINK ${A_LINK} GTest::gtest_main GTest::gmock)
   add_test(NAME ${A_NAME} COMMAND ${A_NAME})
   gantry_count_test(${A_NAME} ${A_LABEL})
-  set_tests_properties(${A_NAME} PROPERTIES TIMEOUT ${gantry_test_timeout})
+  set_tests_properties(${A_NAME} PROPERTIES TIMEOUT 300)
 endfunction()
 
 # What is below a folder of a product's name, or says that it is one, tests a product.

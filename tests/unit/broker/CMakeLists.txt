@@ -27,6 +27,6 @@ gantry_test(NAME broker_group_test LABEL unit
             DEPS broker_app net protocol runtime)
 # It is the longest and mostly waits, so its two halves start first and run side by side.
 add_test(NAME broker_rig_test_2 COMMAND broker_rig_test)
-set_tests_properties(broker_rig_test broker_rig_test_2 PROPERTIES COST 100 TIMEOUT ${gantry_test_timeout} LABELS "unit;product")
+set_tests_properties(broker_rig_test broker_rig_test_2 PROPERTIES COST 100 TIMEOUT 300 LABELS "unit;product")
 set_property(TEST broker_rig_test PROPERTY ENVIRONMENT GTEST_TOTAL_SHARDS=2 GTEST_SHARD_INDEX=0)
 set_property(TEST broker_rig_test_2 PROPERTY ENVIRONMENT GTEST_TOTAL_SHARDS=2 GTEST_SHARD_INDEX=1)

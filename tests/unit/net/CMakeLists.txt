@@ -7,4 +7,4 @@ gantry_test(NAME net_test LABEL unit
             DEPS net logging protocol runtime LINK ${CMAKE_DL_LIBS})
 # The same servers, with sockets that other threads read and write.
 add_test(NAME net_test_with_socket_threads COMMAND net_test --gtest_filter=RemotingServer.*:Server*:*BadFrames*:ByteStream.*:BufferBudget.*)
-set_tests_properties(net_test_with_socket_threads PROPERTIES LABELS "unit;library" TIMEOUT ${gantry_test_timeout} ENVIRONMENT GANTRY_SOCKET_THREADS=2)
+set_tests_properties(net_test_with_socket_threads PROPERTIES LABELS "unit;library" TIMEOUT 300 ENVIRONMENT GANTRY_SOCKET_THREADS=2)
