@@ -274,8 +274,8 @@ void RandomRun::operators() {
   Member* leads = leader();
   if (leads == nullptr) return;
   if (what < 70) return change(*leads);
-  const bool force = chance(20);
-  if (group_.transfer(*leads, chance(50) ? MemberId() : any().id, force)) ++outcome_.transfers;
+  const bool leaves = chance(20);
+  if (group_.transfer(*leads, chance(50) ? MemberId() : any().id, leaves)) ++outcome_.transfers;
 }
 
 // One leader, and every member it counts has its log and its commits.
