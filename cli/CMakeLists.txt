@@ -84,6 +84,7 @@ gantry_library(NAME cli
     common/text.cc
     common/topic_data.cc
     common/usage.cc
+    common/user_change.cc
     console/console.cc
     console/console_command.cc
     console/console_invocation.cc

@@ -17,6 +17,7 @@
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
+#include "cli/common/user_change.h"
 #include "config/option.h"
 #include "protocol/access_bodies.h"
 
@@ -91,28 +92,23 @@ Outcome put_rule(Context& context, const NewRule& rule, const std::string& decis
       subject_of(rule.user),
       {{"Custom",
         {{rule.resource, config::split_list(rule.actions, ','), rule.sources, decision}}}}};
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
+  const auto put = [&](const BrokerNode& node) -> Result<void> {
     client::Broker broker = context.broker(node.address);
     const std::string before = describe_rule(broker, rule);
-    if (auto done = broker.put_rules(acl); !done) return fail(done.error());
-    if (before.empty() || before == describe_rule(broker, rule)) continue;
+    GANTRY_TRY(broker.put_rules(acl));
+    if (before.empty() || before == describe_rule(broker, rule)) return {};
     context.warn(fmt::format("a user has one rule per resource, so this replaced '{}' on broker {}",
                              before, node.name));
-  }
-  return {};
+    return {};
+  };
+  return change_user(context, rule.user, put).outcome;
 }
 
 Outcome remove_rules(Context& context, const std::string& user, const std::string& resource) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
-    if (auto done = context.broker(node.address).delete_rules(subject_of(user), resource); !done) {
-      return fail(done.error());
-    }
-  }
-  return {};
+  const auto remove = [&](const BrokerNode& node) {
+    return context.broker(node.address).delete_rules(subject_of(user), resource);
+  };
+  return change_user(context, user, remove).outcome;
 }
 
 // --- import ---

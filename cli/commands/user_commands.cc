@@ -11,6 +11,7 @@
 #include "cli/common/confirm.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
+#include "cli/common/user_change.h"
 #include "protocol/access_bodies.h"
 #include "protocol/request_headers.h"
 
@@ -18,18 +19,6 @@ namespace gantry::cli {
 namespace {
 
 using protocol::UserInfo;
-
-// Asks every broker set, and stops at the first that refuses.
-template <class Ask>
-Outcome at_each(Context& context, Ask ask) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
-    client::Broker broker = context.broker(node.address);
-    if (const Result<void> done = ask(broker); !done) return fail(done.error());
-  }
-  return {};
-}
 
 Outcome list_users(Context& context) {
   const auto masters = context.masters();
@@ -81,19 +70,29 @@ Outcome create_user(Context& context, const NewUser& user) {
   if (!password) return std::unexpected(password.error());
   UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
   info.type = user.is_super ? "Super" : "Normal";
-  auto made = at_each(context, [&](client::Broker& broker) { return broker.create_user(info); });
-  if (made) show_password(context, user, *password);
-  return made;
+  const auto masters = context.masters();
+  if (!masters) return std::unexpected(masters.error());
+  for (const BrokerNode& node : *masters) {
+    const auto made = context.broker(node.address).create_user(info);
+    if (made) continue;
+    return fail(made.error(), &node == &masters->front()
+                                  ? ""
+                                  : fmt::format("The sets before {} have created the user. Give it "
+                                                "one password with `gantry user password`",
+                                                node.name));
+  }
+  show_password(context, user, *password);
+  return {};
 }
 
 // Shows the brokers' warnings, such as that an earlier password still works somewhere.
-Outcome update_user(Context& context, const UserInfo& user) {
+UserChange update_user(Context& context, const UserInfo& user) {
   auto request =
       make_request(protocol::RequestCode::kAuthUpdateUser, protocol::UserHeader{user.username});
   request.body = user.to_json();
   std::set<std::string> warnings;
-  return at_each(context, [&](client::Broker& broker) -> Result<void> {
-    const auto answer = broker.ask(request);
+  return change_user(context, user.username, [&](const BrokerNode& node) -> Result<void> {
+    const auto answer = context.broker(node.address).ask(request);
     if (!answer) return std::unexpected(answer.error());
     const std::string warning = answer->remark.value_or("");
     if (!warning.empty() && warnings.insert(warning).second) context.warn(warning);
@@ -105,14 +104,14 @@ Outcome change_password(Context& context, const NewUser& user) {
   const auto password = new_password(context, user.password_file);
   if (!password) return std::unexpected(password.error());
   const UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
-  auto done = update_user(context, info);
-  if (done) show_password(context, user, *password);
-  return done;
+  const UserChange change = update_user(context, info);
+  if (change.is_applied) show_password(context, user, *password);
+  return change.outcome;
 }
 
 Outcome set_status(Context& context, const std::string& name, const std::string& status) {
   const UserInfo info{.username = name, .password = {}, .type = {}, .status = status};
-  return update_user(context, info);
+  return update_user(context, info).outcome;
 }
 
 Outcome delete_user(Context& context, const std::string& name, bool yes) {
@@ -120,7 +119,10 @@ Outcome delete_user(Context& context, const std::string& name, bool yes) {
       !agreed) {
     return agreed;
   }
-  return at_each(context, [&](client::Broker& broker) { return broker.delete_user(name); });
+  const auto remove = [&](const BrokerNode& node) {
+    return context.broker(node.address).delete_user(name);
+  };
+  return change_user(context, name, remove).outcome;
 }
 
 void add_name(Command command, std::string& name) {

@@ -209,6 +209,32 @@ def unfit(context):
     assert "set brokerPermission=6, maxMessageSize=4194304" in refusal("small")
 
 
+@test("placement.a-user-is-changed-although-a-new-set-lacks-it")
+def user_on_some_sets(context):
+    sets = Sets(context, "ac", *USERS, "authorizationEnabled=true", user=ADMIN)
+    sets.tool("user", "create", "eve")
+    sets.tool("acl", "allow", "eve", "pub", "Topic:*")
+    sets.tool("topic", "create", "orders")
+    sets.add("b")
+    until("its first user", lambda: sets["b"].call(3005).code == 0)
+    assert "does not exist on b" in sets.tool("acl", "deny", "eve", "sub", "Topic:secret").stderr
+    password = sets.tool("user", "password", "eve").stdout.strip()
+    for name in "ac":
+        assert b"Topic:secret" in sets[name].must(3010).body
+        Session(sets.groups[name].leader().address, ("eve", password)).send("orders", "with the new password")
+    assert "there is no user" in sets.tool("user", "disable", "nobody", status=1).stderr
+
+    sets["a"].must(3001, {"password": "ops-password", "userType": "Super"}, username="ops")
+    sets["c"].must(3001, {"password": "ops-password", "userType": "Super"}, username="ops")
+    sets.user = ("ops", "ops-password")
+    partly = sets.tool("user", "password", "eve", status=1)
+    assert "made on a, c, but not on b" in partly.stderr
+    Session(sets.groups["c"].leader().address, ("eve", partly.stdout.strip())).send("orders", "with the password shown")
+    sets.user = ADMIN
+    sets.tool("user", "delete", "eve", "--yes")
+    assert "eve" not in sets.tool("user", "list").stdout
+
+
 @test("placement.the-last-writable-set-stays-open")
 def last_writable(context):
     sets = Sets(context, "abc")
