@@ -42,7 +42,7 @@ ClusterStatus::ClusterStatus(const config::OperatorConfig& config, const std::st
       names_(names),
       // A variable, because the image of an earlier release would reject an unknown key.
       administrator_{name_space, kube::process_environment()("GANTRY_ACCESS_SECRET")},
-      leaving_(config, client, name_space, connections, names),
+      leaving_(config, client, name_space, connections, names, system_clock()),
       pods_(client, name_space, config.release_name),
       backups_(config, client, events, name_space) {}
 

@@ -36,8 +36,7 @@ class ClusterStatus {
   // `own`: the GantryCluster with its previous status.
   Observation observe(const CustomResource& own, const ClusterView& cluster,
                       const kube::CopyView& backups, const std::stop_token& stop);
-  // The broker sets that have been drained and removed.
-  const std::set<std::string>& drained() const { return leaving_.drained(); }
+  LeavingSets& leaving() { return leaving_; }
 
  private:
   void spread_leaders(const CustomResource& own, const std::vector<SetReport>& sets,

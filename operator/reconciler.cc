@@ -235,7 +235,7 @@ bool Reconciler::reconcile_topics(Managed& topics, const ClusterView& cluster,
   // A draining set has the offsets of its topics' groups, so it counts even while it restarts.
   std::vector<BrokerSet> sets = admitted;
   for (const std::string& name : leaving_names(config_)) {
-    if (status_.drained().contains(name)) continue;
+    if (status_.leaving().drained().contains(name)) continue;
     const auto found = find_sets(names_, cluster.at_brokers, {name});
     sets.push_back(found ? found->front() : BrokerSet{.name = name});
     sets.back().is_draining = true;
@@ -246,6 +246,9 @@ bool Reconciler::reconcile_topics(Managed& topics, const ClusterView& cluster,
     return reconcile(topics, cluster, stop);
   const Claimed claimed = topics.reconciler->claimed(resources, cluster);
   const bool are_reconciled = reconcile(topics, cluster, stop);
+  // A pass that was skipped says nothing about the draining sets.
+  if (are_reconciled || placement_.has_judged())
+    status_.leaving().keep_open(placement_.needing_draining_sets());
   // The resources' pass may have created and deleted topics.
   if (new_sets_.equipped().size() < admitted.size()) placement_.read_again();
   const NewSets::Extended extended = new_sets_.extend(admitted, placement_.placer(), claimed);

@@ -3,12 +3,13 @@
 
 #include <fmt/core.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <ranges>
 
 #include "client/broker.h"
+#include "client/joining.h"
 #include "client/messages_left.h"
-#include "config/source.h"
 #include "errors/cause.h"
 #include "logging/log.h"
 #include "protocol/topic_config.h"
@@ -18,16 +19,30 @@ namespace {
 
 constexpr Logger kLog("operator");
 
-Result<bool> takes_messages(client::Broker& member) {
-  const auto text = member.configuration();
-  if (!text) return std::unexpected(text.error());
-  const auto entries = config::parse_properties(*text);
-  if (!entries) return std::unexpected(entries.error());
-  for (const config::Entry& entry : *entries) {
-    if (entry.key != "brokerPermission") continue;
-    return (std::strtol(entry.value.c_str(), nullptr, 10) & protocol::kPermWrite) != 0;
-  }
-  return true;
+// The values of brokerPermission. Bit 1 has no effect on a broker. It tells a member that was
+// closed for its set's removal, also by the chart, from one that its owner has closed.
+constexpr int kOpen = protocol::kPermRead | protocol::kPermWrite;
+constexpr int kClosedForRemoval = protocol::kPermRead | protocol::kPermInherit;
+// A closed set still accepts the sends of producers that have not refreshed their routes.
+constexpr std::chrono::microseconds kRoutesRefreshed = std::chrono::seconds(60);
+
+Result<int> permission_of(client::Broker member) {
+  auto settings = client::read_settings(std::move(member));
+  if (!settings) return std::unexpected(settings.error());
+  return std::atoi(settings->try_emplace("brokerPermission", "6").first->second.c_str());
+}
+
+Result<std::string> set_permission(client::Broker member, int permission) {
+  return member.update_configuration(fmt::format("brokerPermission={}", permission));
+}
+
+// A standby's routes lead to the primary's members, which belong to the primary's operator.
+BrokerSet own_copy(const SiteView& site, const std::string& name) {
+  BrokerSet copy{.name = name};
+  const auto set = std::ranges::find(site.sets, name, &client::SiteSet::name);
+  if (set == site.sets.end()) return copy;
+  for (const protocol::SiteMember& member : set->members) copy.members.push_back(member.address);
+  return copy;
 }
 
 Result<client::Reasons> messages_on(client::Connections& connections, const BrokerSet& set,
@@ -55,9 +70,10 @@ std::vector<std::string> leaving_names(const config::OperatorConfig& config) {
 
 LeavingSets::LeavingSets(const config::OperatorConfig& config, kube::ApiClient& client,
                          const std::string& name_space, client::Connections& connections,
-                         client::NameServer& names)
+                         client::NameServer& names, const Clock& clock)
     : staying_(config.broker_names),
       cluster_(config.broker_cluster_name),
+      clock_(clock),
       stateful_sets_(client,
                      {.api_version = "apps/v1", .kind = "StatefulSet", .plural = "statefulsets"},
                      name_space),
@@ -71,7 +87,10 @@ LeavingSets::LeavingSets(const config::OperatorConfig& config, kube::ApiClient& 
 }
 
 Condition LeavingSets::look_after(bool act, const std::stop_token& stop, const SiteView& site) {
-  if (act) records_.forget_returned(site);
+  if (act) {
+    records_.forget_returned(site);
+    reopen_returned(site);
+  }
   std::string waiting;
   // The one with the highest number goes first: the chart counts up to the first that is missing.
   for (const Leaving& set : std::views::reverse(sets_)) {
@@ -81,8 +100,8 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop, const S
       continue;
     }
     std::string why = !there             ? there.error().describe()
-                      : site.is_active() ? what_holds(set.broker)
-                                         : records_.why_kept(site, set.broker);
+                      : site.is_active() ? drain(set.broker, act)
+                                         : follow_primary(set.broker, act, site);
     if (why.empty() && !waiting.empty()) why = "the sets with higher numbers are removed first";
     if (why.empty() && !act) why = "it would be deleted now";
     if (why.empty() && site.is_active()) {
@@ -114,28 +133,63 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop, const S
   return blocked;
 }
 
-std::string LeavingSets::what_holds(const std::string& broker) {
+void LeavingSets::reopen_returned(const SiteView& site) {
+  std::vector<BrokerSet> sets;
+  if (site.is_active()) {
+    sets = find_sets(names_, cluster_, staying_).value_or(sets);
+  } else {
+    for (const std::string& name : staying_) sets.push_back(own_copy(site, name));
+  }
+  for (const BrokerSet& set : sets) {
+    for (const std::string& address : set.members) {
+      if (permission_of({connections_, address}) != kClosedForRemoval) continue;
+      const auto opened = set_permission({connections_, address}, kOpen);
+      kLog.info("broker set {} stays, so member {} is opened again{}", set.name, address,
+                opened ? "" : ", which failed: " + opened.error().message);
+    }
+  }
+}
+
+std::string LeavingSets::close(const BrokerSet& set, bool act) {
+  // Any member may lead next.
+  for (const std::string& address : set.members) {
+    const auto permission = permission_of({connections_, address});
+    if (!permission) return permission.error().message;
+    if ((*permission & protocol::kPermWrite) == 0) continue;
+    closed_since_us_.erase(set.name);
+    if (!act || *permission != kOpen) return address + " accepts new messages";
+    const auto closed = set_permission({connections_, address}, kClosedForRemoval);
+    if (!closed) return closed.error().message;
+    kLog.info("member {} of broker set {} is closed for writing", address, set.name);
+  }
+  return {};
+}
+
+std::string LeavingSets::drain(const std::string& broker, bool act) {
   std::vector<std::string> wanted{broker};
   wanted.insert(wanted.end(), staying_.begin(), staying_.end());
   const auto found = find_sets(names_, cluster_, wanted);
   if (!found) return found.error().message;
-  return what_holds(found->front(), {found->begin() + 1, found->end()});
+  for (const BrokerSet& set : *found) {
+    if (set.leader.empty()) return set.problem;
+  }
+  if (!needed_by_) return "its topics have not been checked yet";
+  if (const auto topic = needed_by_->find(broker); topic != needed_by_->end())
+    return fmt::format("it stays open until topic {} has its replacement", topic->second);
+  if (std::string open = close(found->front(), act); !open.empty()) return open;
+  const std::int64_t now_us = clock_.steady_us();
+  const std::chrono::microseconds closed_for(
+      now_us - closed_since_us_.try_emplace(broker, now_us).first->second);
+  const auto left = messages_on(connections_, found->front(), {found->begin() + 1, found->end()});
+  if (!left) return left.error().message;
+  if (left->empty() && closed_for < kRoutesRefreshed) return "producers may still send to it";
+  return client::join_reasons(*left);
 }
 
-std::string LeavingSets::what_holds(const BrokerSet& set, const std::vector<BrokerSet>& staying) {
-  if (set.leader.empty()) return set.problem;
-  for (const BrokerSet& other : staying) {
-    if (other.leader.empty()) return other.problem;
-  }
-  // Any member may lead next.
-  for (const std::string& address : set.members) {
-    client::Broker member(connections_, address);
-    const auto open = takes_messages(member);
-    if (!open) return open.error().message;
-    if (*open) return address + " accepts new messages until it has restarted";
-  }
-  const auto left = messages_on(connections_, set, staying);
-  return left ? client::join_reasons(*left) : left.error().message;
+// The standby is closed too, so that it does not reopen the set when it takes over.
+std::string LeavingSets::follow_primary(const std::string& broker, bool act, const SiteView& site) {
+  close(own_copy(site, broker), act);
+  return records_.why_kept(site, broker);
 }
 
 }  // namespace gantry::ops

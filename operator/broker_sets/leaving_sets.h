@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Broker sets beyond `broker.sets` of the chart. The chart keeps them, closed for writing, until
-// their messages are consumed; then this deletes their StatefulSets. Volumes stay, unless the
-// StatefulSet says otherwise. A standby deletes a set only after its primary has.
+// Broker sets beyond `broker.sets` of the chart. The chart keeps them. This closes each for writing
+// once its topics have other sets, and deletes its StatefulSet once its messages are consumed.
+// Volumes stay, unless the StatefulSet says otherwise. A standby deletes a set only after its
+// primary has.
 #pragma once
 
+#include <map>
+#include <optional>
 #include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "client/connections.h"
 #include "client/name_server.h"
 #include "config/operator_config.h"
@@ -28,8 +32,10 @@ class LeavingSets {
   // Everything given outlives it; same thread as `client`.
   LeavingSets(const config::OperatorConfig& config, kube::ApiClient& client,
               const std::string& name_space, client::Connections& connections,
-              client::NameServer& names);
+              client::NameServer& names, const Clock& clock);
 
+  // By set, a topic that needs it open until a replacement is. No set is closed before this call.
+  void keep_open(std::map<std::string, std::string> topics) { needed_by_ = std::move(topics); }
   // ScaleInBlocked: whom messages hold back. Without `act` it only says what it would do.
   Condition look_after(bool act, const std::stop_token& stop, const SiteView& site = {});
   // Those whose StatefulSets are gone.
@@ -40,14 +46,19 @@ class LeavingSets {
     std::string broker;
     std::string stateful_set;
   };
-  // Empty: nothing does.
-  std::string what_holds(const std::string& broker);
-  std::string what_holds(const BrokerSet& set, const std::vector<BrokerSet>& staying);
+  void reopen_returned(const SiteView& site);
+  // Each returns what keeps the set from being deleted, or an empty string.
+  std::string close(const BrokerSet& set, bool act);
+  std::string drain(const std::string& broker, bool act);
+  std::string follow_primary(const std::string& broker, bool act, const SiteView& site);
 
   std::vector<Leaving> sets_;               // in ascending order
   const std::vector<std::string> staying_;  // brokerName of each
   const std::string cluster_;
   std::set<std::string> drained_;
+  std::optional<std::map<std::string, std::string>> needed_by_;
+  std::map<std::string, std::int64_t> closed_since_us_;  // by set
+  const Clock& clock_;
   kube::Objects stateful_sets_;
   client::Connections& connections_;
   client::NameServer& names_;

@@ -65,6 +65,8 @@ void TopicPlacement::read(std::vector<BrokerSet> sets, const Json& cluster) {
   read_again();
   chosen_.clear();
   moved_.clear();
+  needing_.clear();
+  has_judged_ = false;
   queues_.clear();
   for (const BrokerSet& set : sets_) {
     const client::SetTables* const tables = placer_.tables_of(set.name);
@@ -108,7 +110,7 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   const std::vector<TopicOnSet> sets = sets_of(resource, name);
   const auto free = free_choice(*spec, sets);
   if (!free) return std::unexpected(free.error());
-  const Names fixed = fixed_choice(*spec, sets);
+  const Names fixed = fixed_choice(sets);
   const bool is_confirmed = accepts_reordering(resource);
   const auto is_absent = [](const TopicOnSet& set) { return set.state == Placement::kAbsent; };
   if (std::ranges::all_of(sets, is_absent)) {
@@ -130,18 +132,24 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
     choice.is_new = *is_unused;
     if (choice.is_new) return {};
   }
+  const auto drained = std::ranges::find_if(
+      sets, [&](const TopicOnSet& set) { return set.is_draining && fixed.contains(set.name); });
+  const bool may_stay = !spec->is_given() && !fixed.empty() && drained == sets.end();
   std::string why = client::why_settings_fix(topic);
   if (why.empty()) why = choice.fixed_because;
   if (why.empty() || is_confirmed) {
     const auto found = placer_.why_fixed(name);
-    const bool stays =
-        !found && found.error().code == ErrorCode::kInvalidArgument && !spec->is_given();
-    if (!found && (!stays || fixed.empty())) return std::unexpected(found.error());
+    if (!found && (found.error().code != ErrorCode::kInvalidArgument || !may_stay))
+      return std::unexpected(found.error());
     if (found && (found->empty() || is_confirmed)) return {};
     why = found ? *found : "it is static";
   }
   choice.fixed_because = why;
-  if (spec->is_given() || fixed.empty()) return unconfirmed(resource, why, *free);
+  if (drained != sets.end()) {
+    why += fmt::format(". Broker set {} is being removed; raise broker.sets to keep it",
+                       drained->name);
+  }
+  if (!may_stay) return unconfirmed(resource, why, *free);
   choice.sets = fixed;
   return {};
 }
@@ -168,7 +176,13 @@ ManagedKind::Scope TopicPlacement::scope(const CustomResource& resource,
     (waits ? scope.problem : scope.refusal) = chosen.error().message;
     choice.sets.clear();
   }
-  const bool is_given = SetsSpec::of(resource.spec).value_or(SetsSpec()).is_given();
+  // Other topics need no steps on a draining set, because it is closed as a whole.
+  const bool leaves_by_steps =
+      SetsSpec::of(resource.spec).value_or(SetsSpec()).is_given() || accepts_reordering(resource);
+  const bool is_unplaced =
+      !scope.problem.empty() ||
+      !std::ranges::includes(placer_.sets_in(name, {Placement::kOpen}), choice.sets);
+  has_judged_ = true;
   Names wanted = choice.sets;
   std::vector<client::PlacedPart> parts;
   for (const TopicOnSet& set : sets_of(resource, name)) {
@@ -180,7 +194,10 @@ ManagedKind::Scope TopicPlacement::scope(const CustomResource& resource,
     if (set.state == Placement::kOpen || (set.was_open && (is_wanted || !chosen)) ||
         (is_wanted && !is_there && choice.is_new))
       scope.listed.insert(set.name);
-    if (set.is_draining && set.state == Placement::kOpen && !is_given) wanted.insert(set.name);
+    if (set.is_draining && set.state == Placement::kOpen) {
+      if (!leaves_by_steps) wanted.insert(set.name);
+      if (is_unplaced && !resource.dry_run) needing_.try_emplace(set.name, name);
+    }
     if (is_wanted && !is_there && !choice.is_new)
       scope.moves += (scope.moves.empty() ? "" : "; ") + set.name + ": would join";
     if (chosen && !wanted.contains(set.name) && set.state == Placement::kOpen)

@@ -27,6 +27,9 @@ class TopicPlacement {
                            bool is_established);
   // Takes the next steps toward the sets that scope() has chosen in this pass.
   ManagedKind::Besides move(const CustomResource& resource, const std::string& topic);
+  bool has_judged() const { return has_judged_; }
+  // By draining set, a topic of this pass that is open there, and not yet on all its other sets.
+  const std::map<std::string, std::string>& needing_draining_sets() const { return needing_; }
 
   // Ends a pass with the topics that move() has not seen. Returns false while one of them joins.
   bool watch_others(const Claimed& claimed);
@@ -49,6 +52,8 @@ class TopicPlacement {
   std::map<std::string, std::int64_t> queues_;  // by set: those that are or will be writable
   std::map<std::string, Names> chosen_;         // by topic, in this pass
   Names moved_;                                 // in this pass
+  std::map<std::string, std::string> needing_;
+  bool has_judged_ = false;  // scope() was called in this pass
 };
 
 }  // namespace gantry::ops

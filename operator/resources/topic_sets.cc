@@ -68,13 +68,12 @@ Result<client::Names> free_choice(const SetsSpec& spec, std::span<const TopicOnS
   return chosen;
 }
 
-client::Names fixed_choice(const SetsSpec& spec, std::span<const TopicOnSet> sets) {
+client::Names fixed_choice(std::span<const TopicOnSet> sets) {
   using enum protocol::Placement;
   client::Names chosen;
   for (const TopicOnSet& set : sets) {
     const bool is_restored = set.was_open && (set.state == kAbsent || set.state == kJoining);
-    if ((set.state == kOpen || is_restored) && (!set.is_draining || spec.is_given()))
-      chosen.insert(set.name);
+    if (set.state == kOpen || is_restored) chosen.insert(set.name);
   }
   return chosen;
 }

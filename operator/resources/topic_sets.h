@@ -36,7 +36,7 @@ struct TopicOnSet {
 Result<client::Names> free_choice(const SetsSpec& spec, std::span<const TopicOnSet> sets);
 
 // The sets on which the topic's keys stay in their queues. A set on which somebody has deleted the
-// topic is among them. Without `spec.is_given()`, a draining set is left to drain by itself.
-client::Names fixed_choice(const SetsSpec& spec, std::span<const TopicOnSet> sets);
+// topic is among them, and so is a draining set.
+client::Names fixed_choice(std::span<const TopicOnSet> sets);
 
 }  // namespace gantry::ops

@@ -112,7 +112,11 @@ def permission(release, stateful_set):
 def leaving_sets():
     sets, config, release = rendered(*THREE_SETS)
     expect(list(sets) == ["mq-gantry-broker-0", "mq-gantry-broker-1", "mq-gantry-broker-2"], f"the release has {list(sets)}")
-    expect([permission(release, name) for name in sets] == [None, "4", "4"], "only who leaves is closed for writing")
+    expect([permission(release, name) for name in sets] == [None, "5", "5"], "only who leaves is closed after a restart")
+    staying, _, _ = rendered(*THREE_SETS, settings=["broker.sets=3"])
+    expect(all(sets[name]["spec"]["template"] == staying[name]["spec"]["template"] for name in sets), "a set restarts to leave")
+    sets, _, release = rendered(*THREE_SETS, settings=["broker.sets=2", "broker.config.brokerPermission=5"])
+    expect([permission(release, name) for name in sets] == ["4"] * 3, "the operator would open a set that its owner has closed")
     expect(config["brokerNames"] == ["broker-0"], f"{config}")
     expect(config["leavingBrokers"] == ["broker-1=mq-gantry-broker-1", "broker-2=mq-gantry-broker-2"], f"{config}")
 

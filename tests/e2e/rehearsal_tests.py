@@ -282,9 +282,8 @@ def restore_elsewhere():
     say(f"    the copy has all {len(wanted)} messages that were acknowledged before the backup")
 
 
-@step("a-set-is-removed", restarts_brokers=True)
+@step("a-set-is-removed")
 def remove_set():
-    """The set restarts to become read-only."""
     scene.edit({"brokerSets": None, "sets": 1}, "gantrytopic/payments")  # the operator now finds it another set
     scene.await_resources()
     scene.change({"broker": {"sets": 3}})

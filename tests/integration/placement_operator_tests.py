@@ -150,21 +150,41 @@ def removed(context):
     sets.tool("topic", "create", "large", "--queues", 64, "--broker", "a")
     sets.start_operator("ab")
     specs = {"free": {"sets": 1}, "fifo": {"sets": 1, "type": "FIFO"}, "named": {"brokerSets": ["b"]}}
-    for topic, spec in specs.items():
+    for topic, spec in (specs | {"plain": {}, "keyed": {"type": "FIFO"}}).items():
         sets.apply(topic, queues=2, **spec)
         sets.wait(topic)
         use(sets, "b", topic)
     sets.confirm("fifo")  # a forgotten confirmation
     until("it to be used up", lambda: sets.status("fifo").get("reorderedGeneration"))
     sets.api.put(("statefulsets", sets.api.NAMESPACE, "mq-b"), {})
-    sets.start_operator("a", "leavingBrokers=b=mq-b")
-    until("the replacement", lambda: sets.route("free") == {"a": READ_WRITE, "b": READ})
     a = sets["a"]
-    a.send("free", "while billing is stopped")
-    assert offset_of(a, "billing", "free") == "0"
+    a.must(25, b"maxMessageSize=4096")  # so that it cannot stand in yet
+    sets.start_operator("a", "leavingBrokers=b=mq-b")
+    until("b to be kept open", lambda: "open until topic free has its replacement" in sets.condition("ScaleInBlocked"), 60)
+    assert sets.route("free") == open_on("b")
     assert "is being removed" in sets.wait("named", "Refused")
     assert "name the sets in spec.brokerSets" in sets.wait("fifo", "Refused")
-    assert sets.route("fifo") == sets.route("named") == open_on("b")
+    assert "FIFO. Broker set b is being removed" in sets.wait("keyed", "Refused")
+
+    a.must(25, b"maxMessageSize=4194304")
+
+    def is_closed():
+        assert READ_WRITE in sets.route("free").values()
+        return sets.route("plain") == {"a": READ_WRITE, "b": READ}
+
+    until("b to close", is_closed, 60)
+    assert sets.route("free") == {"a": READ_WRITE, "b": READ}
+    a.send("free", "while billing is stopped")
+    assert offset_of(a, "billing", "free") == "0"
+    assert sets.route("fifo") == sets.route("named") == {"b": READ}
+    sets.wait("plain")
+    sets.confirm("keyed")
+    assert "b is leaving" in sets.wait("keyed", "Moving")
+
+    sets.start_operator("ab")
+    until("b to open again", lambda: sets.route("plain") == open_on("ab") and sets.route("fifo") == open_on("b"))
+    sets.wait("named")
+    sets.wait("fifo")
 
 
 @test("placement-scale.a-sixth-set-joins-two-thousand-topics")

@@ -14,7 +14,7 @@ from harness.broker import BINARIES, free_port
 from harness.kubernetes import ApiServer, Sidecar
 from harness.operator import ObjectServer, Operator
 from harness.runner import test
-from harness.sites import Site, two_sites
+from harness.sites import SECONDS, Site, two_sites
 from ownership_tests import SECURED
 from wire import remoting
 
@@ -39,13 +39,13 @@ class Managed:
     def status(self, key=None):
         return self.api.objects.get(key or self.key("gantryclusters", self.site.name), {}).get("status", {})
 
-    def wait(self, reason, key=None, kind="Ready", words=""):
+    def wait(self, reason, key=None, kind="Ready", words="", seconds=SECONDS):
         def matching():
             conditions = self.status(key).get("conditions", [])
             return [c for c in conditions if (c["type"], c["reason"]) == (kind, reason) and words in c["message"]]
 
         try:
-            return self.site.wait(reason, matching)[0]
+            return self.site.wait(reason, matching, seconds)[0]
         except AssertionError as error:
             raise AssertionError(f"{self.status(key)}: {error}") from None
 
@@ -184,7 +184,6 @@ def draining(context):
     (leaving,) = primary.sets["broker-b"].members
     leaving.kill()
     west.wait("MessagesLeft", kind="ScaleInBlocked", words="has not drained it")
-    leaving.settings.append("brokerPermission=4")
     leaving.start()
 
     def is_writable():
@@ -195,9 +194,11 @@ def draining(context):
                 return None
         return {queues["brokerName"]: bool(queues["perm"] & 2) for queues in route["queueDatas"]}
 
-    standby.wait("a read-only route", lambda: is_writable() == {"broker-a": True, "broker-b": False})
+    standby.wait("the primary's routes", lambda: is_writable() == {"broker-a": True, "broker-b": True})
+    assert b"brokerPermission=5" in call(standby.sets["broker-b"].members[0].address, ADMIN, 26, {}).body
     east = Managed(context, api, primary, "leavingBrokers=broker-b=b")
-    east.wait("NobodyLeaves", kind="ScaleInBlocked")
+    standby.wait("a read-only route", lambda: is_writable() == {"broker-a": True, "broker-b": False})
+    east.wait("NobodyLeaves", kind="ScaleInBlocked", seconds=SECONDS + 60)
     assert west.key("statefulsets", "b") in api.objects
     leaving.kill()
     west.wait("NobodyLeaves", kind="ScaleInBlocked")

@@ -98,5 +98,5 @@ that another number of replicas leaves the pods alone.
 {{- define "gantry.set.checksum" -}}
 {{- $sidecar := "" -}}
 {{- if .root.Values.sidecar.enabled -}}{{- $sidecar = include "gantry.sidecar.config" .root -}}{{- end -}}
-{{- list (include "gantry.set.ownConfig" .) (include "gantry.set.config" .) $sidecar | join "\n" | sha256sum -}}
+{{- list (include "gantry.set.ownConfig" .) (include "gantry.set.config" (merge (dict "checksum" true) .)) $sidecar | join "\n" | sha256sum -}}
 {{- end -}}

@@ -1,6 +1,6 @@
 {{/*
 Broker sets by their numbers, as JSON lists. A smaller broker.sets takes sets away; the operator drains them first, and
-until it has deleted their StatefulSets they stay in the manifests, closed for writing.
+until it has deleted their StatefulSets they stay in the manifests.
 */}}
 
 {{/* All that this release has. */}}
@@ -34,11 +34,19 @@ remembers the answer of the cluster, which would be asked for each template othe
 {{- toJson .Values.unconfirmedSets -}}
 {{- end -}}
 
-{{/* broker.config of one set: (dict "root" $ "set" N). Who leaves takes no new messages. */}}
+{{/*
+broker.config of one set: (dict "root" $ "set" N). The operator closes a leaving set without a restart, by changing its
+brokerPermission from 6 to 5, and changes 5 back to 6 in a set that stays. The file has the 5 too, so that a restarted member stays
+closed; "checksum" leaves it out. A set with any other permission restarts with 4, which has the same effect as 5.
+*/}}
 {{- define "gantry.set.config" -}}
 {{- $config := omit .root.Values.broker.config "maxFeatureLevel" -}}
-{{- if ge (int .set) (int .root.Values.broker.sets) -}}
-{{- $config = merge (dict "brokerPermission" 4) $config -}}
+{{- $permission := dig "brokerPermission" 6 $config | toString | trim | int -}}
+{{- $leaves := ge (int .set) (int .root.Values.broker.sets) -}}
+{{- if or (eq $permission 5) (and $leaves (ne $permission 6)) -}}
+{{- $_ := set $config "brokerPermission" 4 -}}
+{{- else if and $leaves (not .checksum) -}}
+{{- $_ := set $config "brokerPermission" 5 -}}
 {{- end -}}
 {{- include "gantry.config.lines" $config -}}
 {{- end -}}

@@ -42,7 +42,8 @@ constexpr auto kRows = std::to_array<Entry>({
      "Use CLUSTERING mode, and check that the group's topics and scale target exist.",
      "operations/operator.md#conditions"},
     {Cause::kMessagesLeft, "A broker set being removed is not yet drained",
-     "It holds unconsumed messages, pending timer messages or open transactions.",
+     "It holds unconsumed messages, pending timer messages or open transactions, or producers may "
+     "still send to it.",
      "Let the consumers finish, or discard the remaining messages permanently with the chart "
      "value broker.dropSets.",
      "operations/kubernetes.md#remove-broker-sets"},

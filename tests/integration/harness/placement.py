@@ -82,6 +82,11 @@ class Sets:
 
         until("the operator to know its sets", equipped, 120)
 
+    def condition(self, kind):
+        """The message of the cluster's condition."""
+        status = self.api.objects.get(("gantryclusters", self.api.NAMESPACE, "mq"), {}).get("status", {})
+        return next((one["message"] for one in status.get("conditions", []) if one["type"] == kind), "")
+
     def key(self, topic):
         return "gantrytopics", self.api.NAMESPACE, topic
 

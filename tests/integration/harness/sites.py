@@ -72,9 +72,9 @@ class Site:
         address = until("a front", lambda: self.status(name))["address"]
         return next(member for member in self.sets[name].members if member.address == address)
 
-    def wait(self, what, condition):
+    def wait(self, what, condition, seconds=SECONDS):
         try:
-            return until(f"{what} at {self.name}", lambda: condition() or time.sleep(0.1), SECONDS)
+            return until(f"{what} at {self.name}", lambda: condition() or time.sleep(0.1), seconds)
         except AssertionError as error:
             raise AssertionError(f"{error}: {self.listed()}") from None
 

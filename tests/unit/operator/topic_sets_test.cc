@@ -50,9 +50,9 @@ TEST_F(TopicSetsTest, AChoiceIsKeptAndTakenUpAgain) {
 TEST_F(TopicSetsTest, ADrainingSetIsReplaced) {
   sets[3].state = kOpen;
   EXPECT_THAT(chosen({{"sets", 1}}), ElementsAre("b"));
-  EXPECT_THAT(fixed_choice({.count = 1}, sets), ElementsAre("d"));
+  EXPECT_THAT(fixed_choice(sets), ElementsAre("d"));
   sets[0].state = kOpen;
-  EXPECT_THAT(fixed_choice({}, sets), ElementsAre("a"));
+  EXPECT_THAT(fixed_choice(sets), ElementsAre("a", "d"));
 }
 
 TEST_F(TopicSetsTest, RefusalsNameTheCauseAndTheRemedy) {
