@@ -7,6 +7,7 @@ back by more than flushConsumerOffsetInterval. The gaps that clients saw are pri
 """
 import random
 import shutil
+import subprocess
 import time
 from contextlib import ExitStack
 
@@ -403,7 +404,13 @@ def follower_disk_full(context):
     disk_full(context, lambda group, leader: group.followers(leader)[0])
 
 
-def disk_full(context, choose):
+@test("faults.disk-of-the-leader-over-its-limit")
+def leader_disk_over_limit(context):
+    """No write fails, so only the limit can make the leader hand over."""
+    disk_full(context, lambda group, leader: leader, leaving=3 << 20)
+
+
+def disk_full(context, choose, leaving=0):
     disks = [SmallDisk(context.work, 96, f"disk{i}") for i in range(3)]
     try:
         scene = Scene(context, "cleanFileForciblyEnable=false")
@@ -413,7 +420,12 @@ def disk_full(context, choose):
             victim = choose(scene.group, scene.group.leader())
             disk = disks[scene.group.members.index(victim)]
             began = time.monotonic()
-            disk.fill()
+            if leaving:
+                room = shutil.disk_usage(disk.path).free - leaving
+                subprocess.run(["fallocate", "--length", str(room), disk.path / "ballast"], check=True)
+                scene.group.until("another leader", lambda: scene.group.leader() is not victim)
+            else:
+                disk.fill()
             scene.recover("disk full", began, messages=300)
             disk.free()
             if victim.process.poll() is not None:

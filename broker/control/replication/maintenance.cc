@@ -24,7 +24,15 @@ Maintenance::Maintenance(BrokerContext& context, NamesrvRegistrar& registrar,
     : LifecycleListener(context.lifecycle, Stage::kReplication),
       context_(context),
       registrar_(registrar),
-      members_(members) {}
+      members_(members),
+      disk_timer_(context.loop.every(kDrivePeriod, [this] { watch_disk(); })) {}
+
+// Another member may have room. Only the change counts, so that full members do not take turns.
+void Maintenance::watch_disk() {
+  const bool is_full = context_.storage.log().disk_full();
+  if (!std::exchange(was_disk_full_, is_full) && is_full && members_.transfer({}))
+    kLog.warn("the disk is full, so this member transfers its leadership");
+}
 
 void Maintenance::begin() {
   if (std::exchange(on_, true)) return;

@@ -4,6 +4,8 @@
 //
 // If nobody can take over, the member remains the leader. It then serves consumers, but rejects new
 // messages and registers its topics as read-only.
+//
+// A leader whose disk becomes full also transfers leadership, but stays out of maintenance mode.
 #pragma once
 
 #include <cstdint>
@@ -31,6 +33,7 @@ class Maintenance final : private LifecycleListener {
 
  private:
   void on_following() override;
+  void watch_disk();
   void drive();
   void on_transfer_failed(const std::string& why);
   void refuse_messages(bool refuse);
@@ -38,10 +41,10 @@ class Maintenance final : private LifecycleListener {
   BrokerContext& context_;
   NamesrvRegistrar& registrar_;
   MembershipManager& members_;
-  bool on_ = false;
+  bool on_ = false, was_disk_full_ = false;
   std::string obstacle_;
   std::int64_t obstacle_since_us_ = 0;
-  std::unique_ptr<runtime::Timer> drive_timer_;
+  std::unique_ptr<runtime::Timer> drive_timer_, disk_timer_;
 };
 
 }  // namespace gantry::broker
