@@ -31,6 +31,8 @@ Context::Context(Environment& environment, const Context& parent, const access::
 Context::~Context() = default;
 
 Outcome Context::read_security() {
+  // A variable that is filled from a Secret often ends with a line break.
+  options.password = options.password.substr(0, options.password.find_first_of("\r\n"));
   if (!options.user.empty() && options.password.empty()) {
     return bad_usage("--user needs the password in the variable GANTRY_PASSWORD");
   }

@@ -76,7 +76,7 @@ def imported(context):
     other.start()
     assert "gantry acl import" in ours.log_text()
     until("both to register", lambda: all(name in call(names.address, None, 106, {}).body for name in (b'"ours"', b'"other"')))
-    admin = os.environ | {"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]}
+    admin = os.environ | {"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1] + "\r\n"}  # as from a Secret
     assert "rocksdb-tools" in gantry(names.address, "acl", "import", ours.store, status=1, env=admin | {"PATH": str(context.work)}).stderr
     before = files_of(ours.store / "config/users")
     assert "--broker" in gantry(names.address, "acl", "import", ours.store, status=2, env=admin).stderr
