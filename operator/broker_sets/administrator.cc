@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "base/text_file.h"
 #include "client/broker.h"
 #include "errors/cause.h"
@@ -19,6 +21,11 @@ std::string first_line_of(const std::string& value) {
     if (line.find_first_not_of(" \t") != std::string::npos) return line;
   }
   return {};
+}
+
+bool lacks_user(client::Broker& leader, const std::string& name) {
+  const auto users = leader.users();
+  return users && std::ranges::count(*users, name, &protocol::UserInfo::username) == 0;
 }
 
 }  // namespace
@@ -43,12 +50,16 @@ PasswordOutcome apply_password(kube::ApiClient& api, const AdministratorSecret& 
   for (const BrokerSet& set : sets) {
     if (set.leader.empty()) continue;
     client::Broker leader(connections, set.leader);
-    // A set that lacks the user accepts the Secret's password. Ready reports one that is down.
+    // A set that lacks the user accepts it from a file, but could neither list nor disable it.
     const auto user = leader.user(name);
-    if (!user || user->type != "Super" || user->password.value_or(password) == password) continue;
+    const bool is_new = !user && lacks_user(leader, name);
+    if (!is_new &&
+        (!user || user->type != "Super" || user->password.value_or(password) == password))
+      continue;  // Ready reports a set that is down
     const Result<void> updated =
-        acts ? leader.update_user({name, password, std::nullopt, std::nullopt})
-             : make_error(ErrorCode::kBusy, "the cluster is paused or in a dry run");
+        !acts    ? make_error(ErrorCode::kBusy, "the cluster is paused or in a dry run")
+        : is_new ? leader.create_user({name, password, "Super", std::nullopt})
+                 : leader.update_user({name, password, std::nullopt, std::nullopt});
     if (updated) {
       outcome.changed.push_back(set.name);
     } else {

@@ -128,7 +128,13 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
   report.disk_used = std::strtod(text_of(*info, "commitLogDiskRatio").c_str(), nullptr);
   const std::string http_address = text_of(*info, "gantryHttpAddress");
   if (http_address.empty()) return report;  // another broker than Gantry's
-  report.version = text_at(page(http_address, "/v1/node"), "/version");
+  const Json node = page(http_address, "/v1/node");
+  report.version = text_at(node, "/version");
+  if (flag_at(node, "/log/diskFull") == true) {
+    report.refuses_because = "its disk is full";
+  } else if (flag_at(page(http_address, "/v1/maintenance"), "/refusesMessages") == true) {
+    report.refuses_because = "it is in maintenance, and no member can take over";
+  }
   report.lag = number_at(page(http_address, "/v1/lag"), "/messages");
   const Json raft = page(http_address, "/v1/raft");
   report.feature_level = number_at(raft, "/featureLevel");
@@ -149,9 +155,13 @@ void add_standby_levels(const std::string& address, client::Connections& connect
 }
 
 std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
-  std::string away, degraded, at_risk, colocated, waiting, unknown;
+  std::string away, degraded, at_risk, colocated, waiting, unknown, refusing;
   for (const SetReport& report : sets) {
     if (report.set.leader.empty()) add_problem(away, report.set.problem);
+    if (!report.refuses_because.empty()) {
+      add_problem(refusing, fmt::format("the leader of {} rejects messages, because {}",
+                                        report.set.name, report.refuses_because));
+    }
     if (!report.members) {
       add_problem(unknown, "the members of " + report.set.name + " are unknown");
       continue;
@@ -195,6 +205,9 @@ std::vector<Condition> conditions_of(const std::vector<SetReport>& sets) {
                 "every broker set keeps its quorum if one member fails"),
       condition("Progressing", waiting, false, waiting.empty() ? "AsAskedFor" : "MembersChange",
                 Cause::kChangePending, "the membership matches the desired state")};
+  if (away.empty() && !refusing.empty())
+    conditions.front() =
+        condition("Ready", refusing, true, "RejectsMessages", Cause::kNotWritable, "");
   for (Condition& of_members : std::span(conditions).subspan(1)) {
     if (!unknown.empty() && of_members.status == Truth::kNo)
       of_members = {of_members.type, Truth::kUnknown, "MembersUnknown", unknown};

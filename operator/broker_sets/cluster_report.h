@@ -28,6 +28,7 @@ struct SetReport {
   std::optional<bool> serves_anonymous{};  // any member does; empty: not known for all
   std::optional<Colocation> colocation{};
   std::optional<std::int64_t> feature_level{}, supported_level{};
+  std::string refuses_because{};  // why the leader rejects all sends; empty if it does not
 };
 
 SetReport ask(const BrokerSet& set, client::Connections& connections);

@@ -79,10 +79,11 @@ Result<void> check_way_back(const UpgradeState& state, const std::string& wanted
           : "the data may have a feature level that it cannot read";
   return make_error(
       ErrorCode::kInvalidArgument,
-      fmt::format("spec.image.tag cannot return to {0}, because the upgrade from it is finalized: "
-                  "{1}. Set it back to {2}, or restore a backup from before the finalization into "
-                  "a new cluster of {0}",
-                  wanted, levels, running));
+      fmt::format(
+          "the brokers' image cannot return to {0}, because the upgrade from it is finalized: "
+          "{1}. Set it back to {2}, or restore a backup from before the finalization into "
+          "a new cluster of {0}",
+          wanted, levels, running));
 }
 
 class UpgradePlanner {
@@ -168,7 +169,7 @@ class UpgradePlanner {
     const std::int64_t since_ms = rolled_ms.value_or(input_.seen.now_ms);
     const std::int64_t due_ms = since_ms + kFinalizeAfterMs;
     const std::string confirmed = text_at(input_.spec, "/upgrade/finalize");
-    if (confirmed == wanted_ || (is_healthy && input_.seen.now_ms >= due_ms)) {
+    if (confirmed == wanted_ || have_all_risen() || (is_healthy && input_.seen.now_ms >= due_ms)) {
       state_.finalized[state_.origin] = state_.level;
       return close();
     }
@@ -180,6 +181,14 @@ class UpgradePlanner {
                                 kube::kube_time(due_ms));
     if (!confirmed.empty())
       plan_.message += fmt::format("; spec.upgrade.finalize names {}, not {}", confirmed, wanted_);
+  }
+
+  // `gantry cluster finalize` raises the sets' levels without this operator.
+  bool have_all_risen() const {
+    const Json& sets = array_at(input_.seen.broker_sets, "");
+    return state_.level > 0 && !sets.empty() && std::ranges::all_of(sets, [&](const Json& set) {
+             return number_at(set, "/featureLevel") > state_.level;
+           });
   }
 
   // Of all workloads that have got the wanted version. If one is not ready, sets the phase.

@@ -102,10 +102,12 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   const auto spec = SetsSpec::of(resource.spec);
   if (!spec) return std::unexpected(spec.error());
   if (may_roll_back_ && spec->is_given() && !resource.spec.contains("brokerSet")) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "a rollback would put the topic on all sets: before you use spec.sets or "
-                      "spec.brokerSets, finalize the upgrade with `gantry cluster finalize`, or "
-                      "with spec.upgrade.finalize of the GantryCluster");
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        "a rollback would put the topic on all sets: before you use spec.sets or "
+        "spec.brokerSets, finalize the upgrade with `gantry cluster finalize`, or "
+        "with spec.upgrade.finalize of the GantryCluster. Delete this resource before "
+        "a rollback, because the earlier operator ignores both fields");
   }
   const std::vector<TopicOnSet> sets = sets_of(resource, name);
   const auto free = free_choice(*spec, sets);
@@ -139,6 +141,11 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   if (why.empty()) why = choice.fixed_because;
   if (why.empty() || is_confirmed) {
     const auto found = placer_.why_fixed(name);
+    // An earlier release cannot tell, and no set joins before the upgrade is finalized anyway.
+    if (!found && may_stay && may_roll_back_) {
+      choice.sets = fixed;
+      return {};
+    }
     if (!found && (found.error().code != ErrorCode::kInvalidArgument || !may_stay))
       return std::unexpected(found.error());
     if (found && (found->empty() || is_confirmed)) return {};

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import yaml
 from harness.placement import Sets
+from harness.rolling import earlier_binaries
 from harness.runner import test
 from harness.wait import until
 from page import example
@@ -212,3 +213,32 @@ def scale(context):
     peak = re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{sets.operator.process.pid}/status").read_text())
     print(f"the new set is open after {time.monotonic() - began:.0f} s; the operator's peak is {int(peak[1]) // 1024} MiB")
     assert len(sets["f"].must(43).body.split(b"@g")) == len(topics) + 1
+
+
+@test("upgrade.a-topic-stays-ready-while-an-earlier-leader-cannot-say-whether-it-may-grow")
+def earlier_leader(context):
+    earlier = earlier_binaries()
+    sets = Sets(context, "a", "maxFeatureLevel=18")
+    (member,) = sets.groups["a"].members
+    member.kill()
+    member.binaries = earlier
+    member.settings.remove("maxFeatureLevel=18")
+    member.start()
+    sets.start_operator("a")
+    sets.apply("orders", queues=2)
+    sets.wait("orders")
+    use(sets, "a", "orders")
+    sets.add("b")
+    sets.start_operator("ab")
+    sets.apply("orders", queues=3)
+    until("the edit", lambda: sets.status("orders").get("observedGeneration") == 2)
+    sets.wait("orders")
+    assert sets.route("orders") == open_on("a")
+
+
+@test("placement-operator.a-set-that-rejects-messages-is-not-ready")
+def rejecting(context):
+    sets = Sets(context, "ab")
+    sets.groups["b"].leader().request("PUT", "/v1/maintenance")
+    sets.start_operator("ab")
+    until("the cause", lambda: "b rejects messages, because it is in maintenance" in sets.condition("Ready"), 60)

@@ -52,9 +52,17 @@ TEST_F(AdministratorTest, LeavesAnEqualPasswordAndOtherUsersAlone) {
   EXPECT_EQ(apply("old\n").problem, "");
   has_user({"admin", "old", "Normal", "enable"});
   EXPECT_EQ(apply("new").problem, "");
-  leader.on(Code::kAuthGetUser, gantry::test::success());
-  EXPECT_EQ(apply("new").problem, "");
   EXPECT_EQ(leader.asked(Code::kAuthUpdateUser), 0U);
+}
+
+TEST_F(AdministratorTest, IsCreatedWhereItIsMissing) {
+  leader.on(Code::kAuthGetUser, gantry::test::success());
+  leader.on(Code::kAuthCreateUser, gantry::test::success());
+  EXPECT_THAT(apply("new").changed, ::testing::ElementsAre("up"));
+  const auto created = leader.requests(Code::kAuthCreateUser);
+  ASSERT_EQ(created.size(), 1U);
+  EXPECT_EQ(*protocol::UserInfo::from_json(created[0].body),
+            (protocol::UserInfo{"admin", "new", "Super", std::nullopt}));
 }
 
 TEST_F(AdministratorTest, ReportsWhatItCannotApply) {

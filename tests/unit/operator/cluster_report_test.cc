@@ -71,6 +71,14 @@ TEST(ClusterReport, ASetWithoutALeader) {
   EXPECT_EQ(summary_of(sets)["ready"], "1/2");
 }
 
+TEST(ClusterReport, ALeaderThatRejectsMessagesIsNotReady) {
+  std::vector<SetReport> sets{set_of(3, 3), set_of(1, 1)};
+  sets[1].refuses_because = "its disk is full";
+  const Condition ready = find(conditions_of(sets), "Ready");
+  EXPECT_EQ(ready.status, Truth::kNo);
+  EXPECT_THAT(ready.message, HasSubstr("rejects messages, because its disk is full"));
+}
+
 TEST(ClusterReport, OneOpenSetMeansAnonymousAccess) {
   std::vector<SetReport> sets{set_of(3, 3), set_of(3, 3)};
   const auto status = [&] { return find(conditions_of(sets), "AnonymousAccess").status; };

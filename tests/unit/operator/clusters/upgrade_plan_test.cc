@@ -193,6 +193,7 @@ TEST_F(UpgradePlanTest, ARollbackAfterTheCommandLineHasFinalizedIsRefused) {
   upgrade_all();
   report(19, 19);
   pass();
+  EXPECT_TRUE(seen.status.is_null()) << "the status promises a way back";
   EXPECT_THAT(set_tag("1"), HasSubstr("is finalized"));
 }
 
