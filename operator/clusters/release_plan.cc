@@ -81,7 +81,8 @@ Result<void> check_changes(const Release& release, const Json& values) {
   };
   if (restores(values) && !restores(release.values))
     return refuse(
-        "spec.restore applies only to a new cluster: remove it, or create another GantryCluster");
+        "spec.restore applies only to a new cluster without volumes: remove it, or create a "
+        "GantryCluster with another name");
   return {};
 }
 

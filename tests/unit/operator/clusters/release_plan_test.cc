@@ -145,6 +145,7 @@ TEST_F(ReleasePlanTest, MembersLeaveOnlyASetWithAQuorum) {
 TEST_F(ReleasePlanTest, ADeletedClusterFirstReturnsAsItWas) {
   install(plan(R"({"broker": {"replicas": 3}})")->values, kOff);
   retained_sets = 2;
+  EXPECT_THAT(refusal(R"({"restore": {"tier": true}})"), HasSubstr("without volumes"));
   defaults["image"]["tag"] = "v2";
   chart_version = "2";
   auto next = plan(R"({"broker": {"replicas": 1}})");
