@@ -90,9 +90,11 @@ Condition ClusterReconciler::reconcile(const std::stop_token& stop) {
   if (!known.empty() && is_bound_paused_ != (resource_.paused || resource_.dry_run)) {
     if (const auto bound = bind(known, stop); !bound) return failure_of(bound.error());
   }
-  if (resource_.paused)
+  if (resource_.paused) {
+    change_ = {};  // somebody may remove the cause of a refusal meanwhile
     return {kReconciled, Truth::kUnknown, "Paused",
             "reconciliation is paused by the annotation gantry.dev/paused"};
+  }
   auto history = open_release(stop);
   if (!history) return failure_of(history.error());
   history_ = *std::move(history);

@@ -131,9 +131,13 @@ void order_replicas(const PlanInput& input, ReleasePlan& plan) {
     plan.postponed = field_name(kSecret);
   }
   const std::int64_t ready = input.rollout.ready_members;
+  // Members that were removed by hand are not ready. The chart refuses until their pods are gone.
+  const bool is_manual = std::ranges::any_of(
+      std::array{"/sidecar/enabled", "/sidecar/manageMembers", "/broker/drain/enabled"},
+      [&](const char* pointer) { return flag_at(plan.values, pointer) == false; });
   // The pods of members that have not joined yet may never start.
   const auto may_shrink_to = [&](std::int64_t count) {
-    return ready >= std::min(count, settled) && (count >= settled || ready > now / 2);
+    return ready >= std::min(count, settled) && (count >= settled || is_manual || ready > now / 2);
   };
   const bool may_grow =
       wanted == settled ||

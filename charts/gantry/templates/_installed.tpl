@@ -24,8 +24,10 @@ and what builds on it), and then nothing is refused here.
 {{- end -}}
 {{- if and $larger (not (and .Values.sidecar.enabled .Values.sidecar.manageMembers .Values.broker.drain.enabled)) -}}
 {{- $loss := ternary "would have no quorum and be unavailable" "would tolerate fewer failures" (le (mul 2 $replicas) $most) -}}
-{{- include "gantry.refuse" (printf "broker.replicas: %d, but StatefulSet %s. The removed pods would still be members: a set of %d with %d running %s. Remove the members first, from a gantry CLI pod (helm get notes %s):\n%s\nWhen gantry cluster members shows %d member(s) in each set, scale each StatefulSet down (kubectl scale --replicas=%d) and upgrade again"
-  $replicas (join ", " $larger) $most $replicas $loss .Release.Name (join "\n" $commands) $replicas $replicas) -}}
+{{- $scale := printf "scale each StatefulSet down (kubectl scale --replicas=%d)" $replicas -}}
+{{- $last := printf (ternary "%s and upgrade again" "annotate the GantryCluster with gantry.dev/paused=true, %s and remove the annotation" (empty .Values.managedBy)) $scale -}}
+{{- include "gantry.refuse" (printf "broker.replicas: %d, but StatefulSet %s. The removed pods would still be members: a set of %d with %d running %s. Remove the members first, from a gantry CLI pod (helm get notes %s):\n%s\nWhen gantry cluster members shows %d member(s) in each set, %s"
+  $replicas (join ", " $larger) $most $replicas $loss .Release.Name (join "\n" $commands) $replicas $last) -}}
 {{- end -}}
 {{- end -}}
 

@@ -59,6 +59,11 @@ tests:
       # From the highest number down, as Kubernetes takes the pods. The plug-in drops the first line, which tests/chart looks at.
       - failedTemplate:
           errorPattern: "(?s)gantry cluster remove mq-gantry-broker-0-2\\.mq-gantry-broker-0\\.shop\\.svc\\.cluster\\.local:10912 --broker broker-0\n.*gantry cluster remove mq-gantry-broker-0-1\\.mq-gantry-broker-0\\.shop\\.svc\\.cluster\\.local:10912 --broker broker-0\n[^\n]*kubectl scale --replicas=1"
+  - it: fewer members without sidecars in a managed cluster, whose operator would revert kubectl scale
+    set: {broker.replicas: 1, sidecar.enabled: false, managedBy: mq}
+    asserts:
+      - failedTemplate:
+          errorPattern: "gantry.dev/paused=true, scale each StatefulSet down \\(kubectl scale --replicas=1\\) and remove the annotation"
   - it: fewer members of several sets, whom nobody removes
     set: {broker.replicas: 1, broker.sets: 2, sidecar.manageMembers: false}
     asserts:

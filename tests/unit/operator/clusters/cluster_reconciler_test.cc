@@ -124,6 +124,20 @@ TEST_F(ClusterReconcilerTest, ARefusedSpecChangesNothingAndDriftIsStillRepaired)
   EXPECT_LT(helm.renders, 12) << "it backs off";
 }
 
+TEST_F(ClusterReconcilerTest, ARefusedSpecIsCheckedAgainRightAfterAPause) {
+  install();
+  const Json spec{{"wrong", true}};
+  declare(spec);
+  // After six refusals, the next check is five minutes away.
+  for (const auto before = helm.renders; helm.renders < before + 6;) ASSERT_EQ(pass(), "Refused");
+  declare(spec, {{"gantry.dev/paused", "true"}});
+  ASSERT_EQ(pass(), "Paused");
+  declare(spec);
+  const auto before = helm.renders;
+  EXPECT_EQ(pass(), "Refused");
+  EXPECT_EQ(helm.renders, before + 1);
+}
+
 TEST_F(ClusterReconcilerTest, ResumesAfterACrashOrAFailure) {
   for (const char* left : {"pending-install", "pending-upgrade", "failed"}) {
     declare({{"address", left}});

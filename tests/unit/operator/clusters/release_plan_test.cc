@@ -142,6 +142,17 @@ TEST_F(ReleasePlanTest, MembersLeaveOnlyASetWithAQuorum) {
   EXPECT_EQ(plan(spec)->values["broker"]["replicas"], 1);
 }
 
+TEST_F(ReleasePlanTest, MembersThatWereRemovedByHandAreNotAwaited) {
+  install(plan(R"({"broker": {"replicas": 3}, "sidecar": {"manageMembers": false}})")->values,
+          kOff);
+  const char* const spec = R"({"broker": {"replicas": 1}, "sidecar": {"manageMembers": false}})";
+  settled_replicas = 3;
+  rollout.ready_members = 0;
+  EXPECT_FALSE(plan(spec)->changes);
+  rollout.ready_members = 1;
+  EXPECT_EQ(plan(spec)->values["broker"]["replicas"], 1);
+}
+
 TEST_F(ReleasePlanTest, ADeletedClusterFirstReturnsAsItWas) {
   install(plan(R"({"broker": {"replicas": 3}})")->values, kOff);
   retained_sets = 2;
