@@ -7,7 +7,7 @@ import tempfile
 
 from harness import managed
 from harness.load import until
-from harness.shell import environment
+from harness.shell import environment, run
 from harness.site import PREFIX, SECURED, SINGLE, site
 from page import example
 from suite import expect, test
@@ -147,3 +147,18 @@ def procedures():
         until("the brokers to start", lambda: len(mq.brokers()) == 3, 300, mq.condition, interval=2)
         mq.wait()
         mq.expect_served("kept", ["one"])
+        verify_a_store(mq)
+
+
+def verify_a_store(mq):
+    pod = f"{PREFIX}-broker-0-0"
+    words = {
+        "-n mq": f"-n {mq.namespace}",
+        "POD -it": f"{pod} -i --container=shell",
+        "registry.example.com/gantry/cli:v1": f"gantry/cli:{managed.state['tag']}",
+    }
+    shell = example("docs/operations/kubernetes.md", "--custom=store.json", words)
+    with tempfile.TemporaryDirectory() as folder:
+        run("bash", "-ec", f"cd {folder}\n{shell}", text_in="gantry log verify --live /var/lib/gantry/store; exit\n")
+    logs = ("logs", pod, "--container=shell")  # kubectl detaches at the end of its input
+    until("the verdict", lambda: "Every record is intact" in mq.kubectl(*logs), detail=lambda: mq.kubectl(*logs), interval=1)
