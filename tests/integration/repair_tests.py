@@ -548,14 +548,21 @@ def one_copy_after_a_crash(context):
     check_recovered(group, acked)
 
 
+@test("repair.truncated-files-can-be-put-back-in-a-running-pod")
+def put_back_first(context):
+    put_back(context, is_running=True)
+
+
 @test("repair.truncated-files-can-be-put-back")
-def put_back(context):
+def put_back(context, is_running=False):
     group, acked, good = crash_and_lose_a_file(context, 3)
     member = group.members[0]
-    member.kill()
+    if not is_running:
+        member.kill()
     for path in member.store.glob("commitlog/truncated/0*"):
         shutil.copy(path, member.store / "commitlog")
     log_file(member, 1).write_bytes(good)
+    member.kill()
     member.start()
     check_recovered(group, acked)
 
