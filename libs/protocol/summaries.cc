@@ -23,9 +23,26 @@ void describe(F& f, T& t) {
   f("retainedLag", t.retained_lag);
 }
 
+template <class F, Is<GroupLoad> T>
+void describe(F& f, T& t) {
+  f("broadcasts", t.broadcasts);
+  f("consumers", t.consumers);
+  f("delivered", t.delivered);
+  f("lag", t.lag);
+  f("liteTopics", t.lite_topics);
+  f("queues", t.queues);
+  f("ready", t.ready);
+  f("redelivered", t.redelivered);
+  f("sharesQueues", t.shares_queues);
+  f("stored", t.stored);
+  f("throttled", t.is_throttled);
+}
+
 template <class F, Is<Summaries> T>
 void describe(F& f, T& t) {
   f("groups", t.groups);
+  f("loads", t.loads);
+  f("term", t.term);
   f("topics", t.topics);
 }
 

@@ -20,12 +20,20 @@ struct SummariesHeader {
   std::string_view groups;
   bool with_ages = false;
   bool with_order = false;
+  // Asks for `term` and `loads` instead of the summaries. Earlier releases ignore it.
+  bool for_scaling = false;
+  // With for_scaling: the topics of each group, as positions in `topics`, such as "0,1;1".
+  std::string_view group_topics{};
+  bool ignores_filters = false;  // with for_scaling: every message counts, as a drain needs
 
   static void fields(auto& f, auto& t) {
     f.may("topics", t.topics);
     f.may("groups", t.groups);
     f.may("withAges", t.with_ages);
     f.may("withOrder", t.with_order);
+    f.may("forScaling", t.for_scaling);
+    f.may("groupTopics", t.group_topics);
+    f.may("ignoreFilters", t.ignores_filters);
   }
 };
 
@@ -45,10 +53,32 @@ struct GroupSummary {
   bool online = false;
 };
 
+// A group's work on one broker set, in the requested topics and in its retry topics. A retired
+// topic counts as absent.
+struct GroupLoad {
+  std::int64_t lag = 0;
+  std::int64_t ready = 0;  // the part of `lag` that has not been delivered
+  // Counters that only grow within a term. `redelivered` is the part of `delivered` that was popped
+  // again. `stored` counts all messages of these topics, also those that the filter rejects.
+  std::int64_t delivered = 0, redelivered = 0, stored = 0;
+  std::vector<std::int32_t> queues{};  // the readable queues of each requested topic
+  // Only for a group that consumes lite topics: how many of them have lag.
+  std::optional<std::int64_t> lite_topics{};
+  std::int64_t consumers = 0;
+  // Whether the latest delivery was an unordered pop. Absent before the first delivery.
+  std::optional<bool> shares_queues{};
+  bool broadcasts = false;
+  bool is_throttled = false;
+};
+
 // Leaves out unknown topics, and the names that would make the response too large.
 struct Summaries {
   std::map<std::string, TopicSummary, std::less<>> topics;
   std::map<std::string, GroupSummary, std::less<>> groups;
+  // Only for_scaling. `loads` follows the order of the requested groups, and may end early. A
+  // member that does not lead refuses the request.
+  std::optional<std::int64_t> term{};
+  std::optional<std::vector<GroupLoad>> loads{};
 
   std::string to_json() const;
   static Result<Summaries> from_json(std::string_view body);
