@@ -23,13 +23,16 @@ gantry_library(NAME operator_app
     cluster_status.cc
     operator_metrics.cc
     reconciler.cc
+    autoscaling/activity_streams.cc
     autoscaling/group_lag.cc
+    autoscaling/group_meter.cc
     autoscaling/group_scaling.cc
     autoscaling/lag_cache.cc
     autoscaling/lag_watch.cc
     autoscaling/scaler.cc
     autoscaling/scaler_tls.cc
     autoscaling/scaling_spec.cc
+    autoscaling/wanted_replicas.cc
     backups/backup_reconciler.cc
     broker_sets/administrator.cc
     broker_sets/cluster_report.cc

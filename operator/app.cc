@@ -28,6 +28,15 @@ constexpr std::chrono::minutes kHang{10};
 constexpr metrics::MetricSpec kGroupLag{
     "gantry_operator_group_lag_messages", metrics::MetricType::kGauge,
     "Consumer lag of a consumer group with spec.scaling, in messages"};
+constexpr metrics::MetricSpec kGroupArrivals{
+    "gantry_operator_group_arrivals_per_second", metrics::MetricType::kGauge,
+    "Messages that became ready for a group with spec.scaling, over the last minute"};
+constexpr metrics::MetricSpec kGroupWanted{
+    "gantry_operator_group_wanted_replicas", metrics::MetricType::kGauge,
+    "Replicas that a group with spec.scaling needs, within its limits"};
+constexpr metrics::MetricSpec kGroupConsumers{"gantry_operator_group_consumers",
+                                              metrics::MetricType::kGauge,
+                                              "Online consumers of a group with spec.scaling"};
 
 // For remoting. It also decides whether this process asks the brokers over HTTP or HTTPS.
 Result<net::ClientSecurity> read_security(const config::OperatorConfig& config) {
@@ -68,7 +77,6 @@ class OperatorApp::Impl {
   Place place_;
   std::unique_ptr<metrics::Registry> registry_;
   std::unique_ptr<Reconciler> reconciler_;
-  LagCache lags_;
   std::unique_ptr<LagWatch> lag_watch_;
   std::shared_ptr<void> lag_metrics_;
   std::unique_ptr<Scaler> scaler_;
@@ -94,10 +102,11 @@ Result<void> OperatorApp::Impl::start() {
       metrics::Labels{{"node_type", "operator"}, {"node_id", place_.pod}});
   reconciler_ = std::make_unique<Reconciler>(config_, *account, place_, *security, *registry_);
   lag_watch_ = std::make_unique<LagWatch>(
-      config_, place_.name_space, *security, [this] { return reconciler_->groups(); }, lags_);
+      config_, place_.name_space, *security, [this] { return reconciler_->groups(); },
+      reconciler_->lags());
   lag_metrics_ = registry_->add_collector([this](metrics::Sink& sink) { count_lags(sink); });
   GANTRY_TRY(start_http());
-  scaler_ = std::make_unique<Scaler>(lags_);
+  scaler_ = std::make_unique<Scaler>(reconciler_->lags());
   if (const auto port =
           scaler_->start(config_.http_address, config_.scaler_port, config_.scaler_tls_path);
       !port) {
@@ -148,23 +157,34 @@ Result<void> OperatorApp::Impl::start_http() {
 }
 
 void OperatorApp::Impl::count_lags(metrics::Sink& sink) const {
-  for (const auto& [group, entry] : lags_.all()) {
+  for (const auto& [group, entry] : reconciler_->lags().all()) {
     if (!entry.problem.empty()) continue;
-    sink.sample(kGroupLag, {{"resource", group}}, static_cast<double>(entry.lag.messages));
+    sink.sample(kGroupLag, {{"resource", group}}, static_cast<double>(entry.figures.lag));
+    const metrics::Labels labels{{"resource", group}, {"consumer_group", entry.group}};
+    if (entry.figures.arrivals) sink.sample(kGroupArrivals, labels, *entry.figures.arrivals);
+    sink.sample(kGroupWanted, labels, static_cast<double>(entry.wanted.replicas));
+    sink.sample(kGroupConsumers, labels, static_cast<double>(entry.figures.consumers));
   }
 }
 
 // For scalers that ask for JSON, such as KEDA's metrics-api.
 http::Response OperatorApp::Impl::lag(const std::string& group) const {
-  const auto entry = lags_.get(group);
+  const auto entry = reconciler_->lags().get(group);
   if (!entry) {
     return {.status = entry.error().code == ErrorCode::kNotFound ? 404 : 503,
             .body = nlohmann::json{{"error", entry.error().message}}.dump() + "\n"};
   }
-  const nlohmann::json body{{"messages", entry->lag.messages},
-                            {"queues", entry->lag.queues},
-                            {"lagPerReplica", entry->lag_per_replica},
-                            {"lag", entry->capped()}};
+  const GroupFigures& figures = entry->figures;
+  std::int64_t queues = figures.lite_topics.value_or(figures.queues);
+  if (figures.is_throttled) queues = std::min(queues, std::max<std::int64_t>(figures.consumers, 1));
+  nlohmann::json body{{"messages", figures.lag},
+                      {"queues", queues},
+                      {"lagPerReplica", entry->lag_per_replica},
+                      {"lag", entry->metric(entry->lag_per_replica)},
+                      {"consumers", figures.consumers},
+                      {"wantedReplicas", entry->wanted.replicas},
+                      {"limitedBy", to_string(entry->wanted.limited_by)}};
+  if (figures.arrivals) body["arrivalsPerSecond"] = *figures.arrivals;
   return {.body = body.dump() + "\n"};
 }
 

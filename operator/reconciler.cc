@@ -82,7 +82,9 @@ Reconciler::Reconciler(const config::OperatorConfig& config, const kube::Service
              GroupScaling(client_, connections_,
                           ScalerAccess{.address = config_.scaler_address,
                                        .encrypted = !config_.scaler_tls_path.empty(),
-                                       .ca_secret = config_.scaler_tls_secret})),
+                                       .ca_secret = config_.scaler_tls_secret,
+                                       .ca_file = config_.scaler_tls_path + "/ca.crt"},
+                          lags_)),
          account);
 }
 

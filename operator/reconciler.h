@@ -25,6 +25,7 @@
 #include "kube/events.h"
 #include "kube/leader_elector.h"
 #include "kube/object_copy.h"
+#include "operator/autoscaling/lag_cache.h"
 #include "operator/cluster_status.h"
 #include "operator/operator_metrics.h"
 #include "operator/resources/new_sets.h"
@@ -53,6 +54,7 @@ class Reconciler {
 
   // Any thread.
   bool leads() const { return lease_.held(); }
+  LagCache& lags() { return lags_; }           // the groups' statuses show what it holds
   kube::CopyView groups() const;               // all GantryConsumerGroups
   std::chrono::milliseconds busy_for() const;  // with one pass; zero: it waits
 
@@ -91,6 +93,7 @@ class Reconciler {
   const config::OperatorConfig config_;
   const Place place_;
   OperatorMetrics metrics_;
+  LagCache lags_;
   kube::ApiClient client_;  // of the thread
   kube::Events events_;
   kube::Objects clusters_;

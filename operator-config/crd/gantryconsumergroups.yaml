@@ -24,6 +24,10 @@ spec:
         - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
         - {name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
         - {name: Scaling, type: string, jsonPath: '.status.conditions[?(@.type=="Scaling")].reason'}
+        - {name: Lag, type: integer, jsonPath: .status.lag}
+        - {name: In/s, type: number, jsonPath: .status.arrivalsPerSecond}
+        - {name: Wanted, type: integer, jsonPath: .status.wantedReplicas}
+        - {name: Limited by, type: string, jsonPath: .status.limitedBy}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
       schema:
         openAPIV3Schema:
@@ -90,11 +94,13 @@ spec:
                   description: Group attributes to set, such as lite.bind.topic. Unlisted attributes are left unchanged.
                 scaling:
                   type: object
-                  description: Autoscales the consumers by consumer lag. Requires KEDA.
+                  description: Autoscales the consumers by their arrival rate and lag. Requires KEDA.
                   required: [topics, target, maxReplicas]
                   x-kubernetes-validations:
                     - rule: self.minReplicas <= self.maxReplicas
                       message: minReplicas must not exceed maxReplicas
+                    - rule: has(self.ratePerReplica) || !has(self.maxWaitSeconds)
+                      message: maxWaitSeconds has no effect without ratePerReplica
                   properties:
                     topics:
                       type: array
@@ -102,7 +108,7 @@ spec:
                       maxItems: 100
                       x-kubernetes-list-type: set
                       items: {type: string, minLength: 1, maxLength: 127}
-                      description: Topics that the group consumes. Pending retries also count as lag.
+                      description: Topics that the group consumes. Retries that are due also count as lag.
                     startFrom:
                       type: string
                       enum: [earliest, latest]
@@ -116,21 +122,31 @@ spec:
                         apiVersion: {type: string, default: apps/v1}
                         kind: {type: string, default: Deployment}
                         name: {type: string, minLength: 1}
+                    ratePerReplica:
+                      type: number
+                      minimum: 0
+                      exclusiveMinimum: true
+                      description: Messages per second that one replica should handle. May be a fraction.
+                    maxWaitSeconds:
+                      type: integer
+                      minimum: 1
+                      maximum: 86400
+                      description: With ratePerReplica, the time in which to clear a backlog. Defaults to 60.
                     lagPerReplica:
                       type: integer
                       minimum: 1
                       default: 1000
-                      description: Target consumer lag per replica, in messages.
+                      description: Without ratePerReplica, the target consumer lag per replica, in messages.
                     minReplicas: {type: integer, minimum: 0, default: 0}
                     maxReplicas:
                       type: integer
                       minimum: 1
-                      description: Maximum number of replicas. Also capped by the queue count of the largest topic.
+                      description: Maximum number of replicas. Pull consumers and ordered groups are also limited by the queues of the largest topic.
                     idleSeconds:
                       type: integer
                       minimum: 0
                       default: 300
-                      description: Seconds without lag before the workload is scaled to zero.
+                      description: Seconds without lag or deliveries before the workload is scaled to zero.
                 quota:
                   type: object
                   description: Limits on each broker set. Unlisted limits are removed. Without this field, the quota is left as it is.
@@ -163,6 +179,22 @@ spec:
                 scaledObject:
                   type: string
                   description: Name of the KEDA ScaledObject.
+                lag:
+                  type: integer
+                  format: int64
+                  description: Messages that the group still has to consume.
+                arrivalsPerSecond:
+                  type: number
+                  description: Messages that became ready for the group, over the last minute.
+                wantedReplicas:
+                  type: integer
+                  description: Replicas that the group needs, within its limits.
+                limitedBy:
+                  type: string
+                  description: Why wantedReplicas is not higher. One of Quota, NoProgress, Queues, LiteTopics and MaxReplicas.
+                observedRatePerReplica:
+                  type: number
+                  description: Messages finished per consumer and second, during the last full minute with a backlog.
                 lastDrift:
                   type: object
                   description: Most recent manual change that the operator reverted.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "operator/autoscaling/group_lag.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <optional>
-#include <set>
 
 #include "protocol/group_topics.h"
 #include "protocol/lite.h"
@@ -12,18 +14,13 @@
 namespace gantry::ops {
 namespace {
 
+using protocol::GroupLoad;
+
 constexpr std::int32_t kLitesListed = 1000;
 
-Result<GroupLag> lag_in_lites(client::Broker& leader, const std::string& group) {
-  const auto info = leader.lite_group(group, kLitesListed);
-  if (!info) return std::unexpected(info.error());
-  return GroupLag{
-      .messages = info->lag, .queues = info->most ? std::ssize(*info->most) : 0, .of_lites = true};
-}
-
-// What was deleted before it was consumed does not count.
-Result<GroupLag> lag_in_queues(client::Broker& leader, const std::string& group,
-                               const std::string& topic, bool is_draining) {
+// Adds the lag in the topic's queues, without deleted messages. Returns the number of queues.
+Result<std::int32_t> add_queues(client::Broker& leader, const std::string& group,
+                                const std::string& topic, bool is_draining, GroupLoad& load) {
   auto consumed = leader.consume_stats(group, topic);
   if (!consumed) return std::unexpected(consumed.error());
   // A drain waits for exact offsets, which only a running consumer advances. A group that last
@@ -31,50 +28,87 @@ Result<GroupLag> lag_in_queues(client::Broker& leader, const std::string& group,
   if (is_draining || consumed->broadcasts.value_or(false)) {
     for (auto& [queue, offsets] : consumed->offset_table) offsets.unconsumed.reset();
   }
-  GroupLag lag{.queues = std::ssize(consumed->offset_table)};
-  const bool behind = std::ranges::any_of(consumed->offset_table,
-                                          [](const auto& entry) { return entry.second.lag() > 0; });
-  if (!behind) return lag;
-  const auto alone = broadcasts(leader, group);
-  if (!alone) return std::unexpected(alone.error());
-  if (*alone) return make_error(ErrorCode::kUnsupported, group + " consumes in BROADCASTING mode");
+  const auto queues = static_cast<std::int32_t>(consumed->offset_table.size());
+  const auto is_behind = [](const auto& entry) { return entry.second.lag() > 0; };
+  if (std::ranges::none_of(consumed->offset_table, is_behind)) return queues;
   const auto stored = leader.topic_stats(topic);
   if (!stored) return std::unexpected(stored.error());
   for (const auto& [queue, offsets] : consumed->offset_table) {
     const auto found = stored->offset_table.find(queue);
-    const std::int64_t begin = found == stored->offset_table.end() ? 0 : found->second.min_offset;
-    lag.messages += offsets.lag(begin);
+    load.lag += offsets.lag(found == stored->offset_table.end() ? 0 : found->second.min_offset);
   }
-  return lag;
+  return queues;
 }
 
-Result<GroupLag> lag_in_topic(client::Broker& leader, const std::string& group,
-                              const std::string& topic, bool is_draining) {
+Result<std::int32_t> add_topic(client::Broker& leader, const std::string& group,
+                               const std::string& topic, bool is_draining, GroupLoad& load) {
   const auto config = leader.topic_config(topic);
-  if (!config && config.error().code == ErrorCode::kNotFound) return GroupLag();
+  if (!config && config.error().code == ErrorCode::kNotFound) return 0;
   if (!config) return std::unexpected(config.error());
-  if (placement_of(*config) == protocol::Placement::kRetired) return GroupLag();
+  if (placement_of(*config) == protocol::Placement::kRetired) return 0;
   const auto lites = consumes_lites(leader, group, *config);
   if (!lites) return std::unexpected(lites.error());
-  return *lites ? lag_in_lites(leader, group) : lag_in_queues(leader, group, topic, is_draining);
+  if (!*lites) return add_queues(leader, group, topic, is_draining, load);
+  const auto info = leader.lite_group(group, kLitesListed);
+  if (!info) return std::unexpected(info.error());
+  load.lag += info->lag;
+  load.lite_topics = info->most ? std::ssize(*info->most) : 0;
+  return config->read_queue_nums;
 }
 
-// How many consumers the group has, if a quota limits it at one of these leaders.
-Result<std::optional<std::int64_t>> consumers_if_throttled(const std::string& group,
-                                                           const std::set<std::string>& leaders,
-                                                           client::Connections& connections) {
-  std::optional<std::int64_t> consumers;
-  for (const std::string& address : leaders) {
-    client::Broker leader(connections, address);
-    const auto quota = leader.throttling_of(group);
-    if (!quota) return std::unexpected(quota.error());
-    if (quota->empty()) continue;
-    const auto members = leader.consumers(group);
-    if (!members && members.error().code != ErrorCode::kNotFound)
-      return std::unexpected(members.error());
-    consumers = std::max(consumers.value_or(1), members ? std::ssize(members->connection_set) : 0);
+Result<GroupLoad> load_at_earlier_release(client::Broker& leader, const GroupTopics& wanted,
+                                          bool is_draining) {
+  const std::string& group = wanted.group;
+  GroupLoad load;
+  std::vector<std::string> retries{protocol::retry_topic(group)};
+  for (const std::string& topic : wanted.topics) {
+    const auto queues = add_topic(leader, group, topic, is_draining, load);
+    if (!queues) return std::unexpected(queues.error());
+    load.queues.push_back(*queues);
+    retries.push_back(protocol::pop_retry_topic(group, topic));
+    retries.push_back(protocol::pop_retry_topic_v2(group, topic));
   }
-  return consumers;
+  for (const std::string& topic : retries)
+    GANTRY_TRY(add_queues(leader, group, topic, is_draining, load));
+  const auto members = leader.consumers(group);
+  if (!members && members.error().code != ErrorCode::kNotFound)
+    return std::unexpected(members.error());
+  load.consumers = members ? std::ssize(members->connection_set) : 0;
+  load.broadcasts = members && members->message_model == protocol::MessageModel::kBroadcasting;
+  if (load.lag == 0) return load;
+  const auto quota = leader.throttling_of(group);
+  if (!quota) return std::unexpected(quota.error());
+  load.is_throttled = !quota->empty();
+  return load;
+}
+
+// Asks for the first groups, as many as fit into one request.
+Result<protocol::Summaries> ask_for_loads(client::Broker& leader,
+                                          std::span<const GroupTopics> groups, bool is_draining) {
+  constexpr std::size_t kNamesMax = protocol::SummariesHeader::kNamesMax;
+  std::map<std::string_view, std::size_t> positions;
+  std::vector<std::string_view> topics, names;
+  std::vector<std::string> lists;
+  for (const GroupTopics& wanted : groups.first(std::min(groups.size(), kNamesMax))) {
+    if (!names.empty() && topics.size() + wanted.topics.size() > kNamesMax) break;
+    std::vector<std::size_t> own;
+    for (const std::string& topic : wanted.topics) {
+      const auto [entry, is_new] = positions.try_emplace(topic, topics.size());
+      if (is_new) topics.push_back(topic);
+      own.push_back(entry->second);
+    }
+    names.push_back(wanted.group);
+    lists.push_back(fmt::format("{}", fmt::join(own, ",")));
+  }
+  const auto joined = [](const auto& list) { return fmt::format("{}", fmt::join(list, ";")); };
+  auto answer = leader.summaries({.topics = joined(topics),
+                                  .groups = joined(names),
+                                  .for_scaling = true,
+                                  .group_topics = joined(lists),
+                                  .ignores_filters = is_draining});
+  if (answer && answer->loads && (answer->loads->empty() || answer->loads->size() > names.size()))
+    return make_error(ErrorCode::kCorrupt, "the response has the wrong number of groups");
+  return answer;
 }
 
 }  // namespace
@@ -88,43 +122,24 @@ Result<bool> consumes_lites(client::Broker& leader, const std::string& group,
   return std::unexpected(bound.error());
 }
 
-Result<bool> broadcasts(client::Broker& leader, const std::string& group) {
-  const auto consumers = leader.consumers(group);
-  if (consumers) return consumers->message_model == protocol::MessageModel::kBroadcasting;
-  if (consumers.error().code == ErrorCode::kNotFound) return false;
-  return std::unexpected(consumers.error());
-}
-
-Result<GroupLag> lag_of(const std::string& group, const std::vector<std::string>& topics,
-                        const std::vector<BrokerSet>& sets, client::Connections& connections) {
-  std::vector<std::string> all = topics;
-  all.push_back(protocol::retry_topic(group));
-  for (const std::string& topic : topics) {
-    all.push_back(protocol::pop_retry_topic(group, topic));
-    all.push_back(protocol::pop_retry_topic_v2(group, topic));
+Result<std::vector<LoadReading>> read_loads(client::Connections& connections, const BrokerSet& set,
+                                            std::span<const GroupTopics> groups) {
+  if (set.leader.empty()) return make_error(ErrorCode::kUnavailable, set.problem);
+  client::Broker leader(connections, set.leader);
+  std::vector<LoadReading> readings;
+  while (readings.size() < groups.size()) {
+    auto answer = ask_for_loads(leader, groups.subspan(readings.size()), set.is_draining);
+    if (!answer && answer.error().code != ErrorCode::kUnsupported)
+      return std::unexpected(answer.error());
+    if (!answer || !answer->loads) break;
+    for (GroupLoad& load : *answer->loads) readings.push_back({std::move(load), answer->term});
   }
-  GroupLag total;
-  std::set<std::string> leaders_with_lag;
-  for (const std::string& topic : all) {
-    const bool holds_retries = std::ranges::find(topics, topic) == topics.end();
-    std::int64_t queues = 0;
-    for (const BrokerSet& set : sets) {
-      if (set.leader.empty()) return make_error(ErrorCode::kUnavailable, set.problem);
-      client::Broker leader(connections, set.leader);
-      const auto lag = holds_retries ? lag_in_queues(leader, group, topic, set.is_draining)
-                                     : lag_in_topic(leader, group, topic, set.is_draining);
-      if (!lag) return std::unexpected(lag.error());
-      total.messages += lag->messages;
-      if (lag->messages > 0) leaders_with_lag.insert(set.leader);
-      total.of_lites |= lag->of_lites;
-      queues += lag->queues;
-    }
-    total.queues = std::max(total.queues, queues);
+  for (const GroupTopics& wanted : groups.subspan(readings.size())) {
+    auto load = load_at_earlier_release(leader, wanted, set.is_draining);
+    if (!load) return std::unexpected(load.error());
+    readings.push_back({*std::move(load)});
   }
-  const auto consumers = consumers_if_throttled(group, leaders_with_lag, connections);
-  if (!consumers) return std::unexpected(consumers.error());
-  total.queues = std::min(total.queues, consumers->value_or(total.queues));
-  return total;
+  return readings;
 }
 
 }  // namespace gantry::ops

@@ -3,6 +3,9 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <array>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -11,6 +14,7 @@
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/pods.h"
+#include "kube/service_account.h"
 #include "operator/autoscaling/group_lag.h"
 #include "protocol/topic_placement.h"
 
@@ -25,7 +29,20 @@ constexpr const char* kKedaRefuses = "KedaRefuses";
 constexpr const char* kKedaPaused = "KedaPaused";
 constexpr const char* kWaitingForKeda = "WaitingForKeda";
 constexpr const char* kAutoscalerFails = "AutoscalerFails";
+constexpr const char* kLagUnknown = "LagUnknown";
+constexpr const char* kSetMissing = "SetMissing";
 constexpr std::int64_t kStarvedMaxUs = 60'000'000;  // KEDA polls every 30 s
+// Each change of a status starts another pass, so its figures change only once in this time.
+constexpr std::int64_t kFiguresPeriodUs = 30'000'000;
+constexpr const char* kObservedRate = "observedRatePerReplica";
+constexpr std::array kFigures{"lag", "arrivalsPerSecond", "wantedReplicas", "limitedBy",
+                              kObservedRate};
+
+// Whole numbers from 100 on, and otherwise three significant digits.
+Json rounded(double rate) {
+  const double value = std::stod(fmt::format("{:.3g}", rate));
+  return rate >= 100 || value == std::floor(value) ? Json(std::llround(rate)) : Json(value);
+}
 
 Condition scaling_condition(Truth status, std::string reason, std::string message) {
   return {.type = "Scaling",
@@ -73,11 +90,21 @@ kube::Objects scaled_objects(kube::ApiClient& client, const CustomResource& reso
   return {client, {kScaledObjectGroup, "ScaledObject", "scaledobjects"}, resource.name_space};
 }
 
+kube::Objects trigger_authentications(kube::ApiClient& client, const CustomResource& resource) {
+  return {client,
+          {kScaledObjectGroup, "TriggerAuthentication", "triggerauthentications"},
+          resource.name_space};
+}
+
 }  // namespace
 
 GroupScaling::GroupScaling(kube::ApiClient& client, client::Connections& connections,
-                           ScalerAccess scaler, const Clock& clock)
-    : client_(client), connections_(connections), scaler_(std::move(scaler)), clock_(clock) {}
+                           ScalerAccess scaler, const LagCache& lags, const Clock& clock)
+    : client_(client),
+      connections_(connections),
+      scaler_(std::move(scaler)),
+      lags_(lags),
+      clock_(clock) {}
 
 ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
                                               const std::string& group,
@@ -92,10 +119,8 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
     if (!besides.settled) besides.more[kScaledObject] = resource.name;
     return besides;
   }
-  for (const BrokerSet& set : sets) {
-    if (set.leader.empty()) continue;
-    client::Broker leader(connections_, set.leader);
-    if (!broadcasts(leader, group).value_or(false)) continue;
+  const auto entry = lags_.find(scaling_key(resource));
+  if (entry && entry->figures.broadcasts) {
     besides.conditions = {not_scaling(
         "Broadcasts", Cause::kCannotScale,
         fmt::format("{} consumes in BROADCASTING mode: each member gets every message and keeps "
@@ -111,16 +136,45 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
         not_scaling("NoStartOffsets", Cause::kCannotScale, stored.error().message)};
     return besides;
   }
-  besides.more = {{kStarted, true}, {kScaledObject, resource.name}};
-  const auto has_lag = [&] {
-    return lag_of(group, scaling->topics, sets, connections_).value_or(GroupLag()).messages > 0;
-  };
-  besides.conditions = {ask_keda(resource, *scaling, has_lag, stop)};
+  besides.more = figures_for_status(resource, entry);
+  besides.more.update({{kStarted, true}, {kScaledObject, resource.name}});
+  Condition scales = ask_keda(resource, *scaling, entry && entry->figures.lag > 0, stop);
+  if (scales.status == Truth::kYes && entry && !entry->problem.empty()) {
+    scales = not_scaling(kLagUnknown, Cause::kCannotScale, entry->problem);
+  } else if (scales.status == Truth::kYes && entry && !entry->figures.missing.empty()) {
+    scales.reason = kSetMissing;
+    scales.message += ", but removes none for now: " + entry->figures.missing;
+  }
   // KEDA's objects are not watched, so states that it may leave by itself are polled.
-  const std::string& reason = besides.conditions.front().reason;
-  besides.settled =
-      reason != kKedaRefuses && reason != kWaitingForKeda && reason != kAutoscalerFails;
+  constexpr std::array<std::string_view, 5> kPassing{kKedaRefuses, kWaitingForKeda,
+                                                     kAutoscalerFails, kLagUnknown, kSetMissing};
+  besides.settled = entry && std::ranges::count(kPassing, scales.reason) == 0;
+  besides.conditions = {std::move(scales)};
   return besides;
+}
+
+Json GroupScaling::figures_for_status(const CustomResource& resource,
+                                      const std::optional<LagEntry>& entry) {
+  if (const std::int64_t now_us = clock_.steady_us(); now_us >= period_end_us_) {
+    period_end_us_ = now_us + kFiguresPeriodUs;
+    refreshed_.clear();
+  }
+  const bool is_known = entry && entry->problem.empty();
+  const bool is_current = is_known && !refreshed_.insert(resource.uid).second;
+  Json figures = Json::object();
+  for (const char* field : kFigures) {
+    // The observed rate may be from before the operator's start.
+    if (resource.status.contains(field) && (is_current || std::string_view(field) == kObservedRate))
+      figures[field] = resource.status[field];
+  }
+  if (!is_known || figures.contains("lag")) return figures;
+  figures["lag"] = entry->figures.lag;
+  figures["wantedReplicas"] = entry->wanted.replicas;
+  if (entry->figures.arrivals) figures["arrivalsPerSecond"] = rounded(*entry->figures.arrivals);
+  if (entry->figures.observed_rate) figures[kObservedRate] = rounded(*entry->figures.observed_rate);
+  if (entry->wanted.limited_by != ReplicaLimit::kNone)
+    figures["limitedBy"] = to_string(entry->wanted.limited_by);
+  return figures;
 }
 
 // Queues that come later begin with their first message, whatever `startFrom` says.
@@ -128,7 +182,11 @@ Result<void> GroupScaling::store_starts(const std::string& group, const ScalingS
                                         const std::vector<BrokerSet>& sets, bool first) {
   std::set<std::string> missing(scaling.topics.begin(), scaling.topics.end());
   for (const BrokerSet& set : sets) {
-    if (set.leader.empty()) return make_error(ErrorCode::kUnavailable, set.problem);
+    if (set.leader.empty()) {
+      if (first) return make_error(ErrorCode::kUnavailable, set.problem);
+      missing.clear();  // it may have them
+      continue;
+    }
     client::Broker leader(connections_, set.leader);
     for (const std::string& topic : scaling.topics) {
       const auto config = leader.topic_config(topic);
@@ -170,22 +228,33 @@ Result<void> GroupScaling::store_start(client::Broker& leader, const std::string
   return leader.set_offset(group, queue, *start);
 }
 
+kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resource,
+                                                    const std::stop_token& stop) {
+  std::string config_map;
+  if (scaling_key(resource) != resource.name) {
+    const Json wanted =
+        ca_config_map(resource, kube::read_small_file(scaler_.ca_file).value_or(""));
+    auto made =
+        kube::Objects(client_, {.kind = "ConfigMap", .plural = "configmaps"}, resource.name_space)
+            .create(wanted.dump(-1, ' ', false, Json::error_handler_t::replace), stop);
+    if (!made && !made.error().is_status(409)) return made;
+    config_map = text_at(wanted, "/metadata/name");
+  }
+  return trigger_authentications(client_, resource)
+      .apply(resource.name, trigger_authentication(resource, scaler_, config_map).dump(),
+             kFieldManager, stop);
+}
+
 Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSpec& scaling,
-                                 const std::function<bool()>& has_lag,
-                                 const std::stop_token& stop) {
+                                 bool has_lag, const std::stop_token& stop) {
   kube::Objects scaled = scaled_objects(client_, resource);
-  kube::Objects authentications(
-      client_, {kScaledObjectGroup, "TriggerAuthentication", "triggerauthentications"},
-      resource.name_space);
+  kube::Objects authentications = trigger_authentications(client_, resource);
   if (is_taken(scaled, resource, stop)) return name_taken("ScaledObject", resource.name);
   if (!scaler_.ca_secret.empty() && is_taken(authentications, resource, stop)) {
     return name_taken("TriggerAuthentication", resource.name);
   }
-  auto applied = kube::ApiResult<kube::Object>();
-  if (!scaler_.ca_secret.empty()) {
-    applied = authentications.apply(resource.name, trigger_authentication(resource, scaler_).dump(),
-                                    kFieldManager, stop);
-  }
+  auto applied =
+      scaler_.ca_secret.empty() ? kube::ApiResult<kube::Object>() : give_ca(resource, stop);
   if (applied) {
     applied = scaled.apply(resource.name, scaled_object(resource, scaling, scaler_).dump(),
                            kFieldManager, stop);
@@ -206,8 +275,7 @@ Condition GroupScaling::ask_keda(const CustomResource& resource, const ScalingSp
                   scaling.replicas_max, scaling.target_kind, scaling.target));
 }
 
-std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled,
-                                                     const std::function<bool()>& has_lag,
+std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled, bool has_lag,
                                                      const std::stop_token& stop) {
   const auto blocked = [](const char* reason, std::string message) {
     return not_scaling(reason, Cause::kCannotScale, std::move(message));
@@ -245,7 +313,7 @@ std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled,
   // If KEDA stops at zero replicas, all its conditions stay as they were.
   const std::string uid = text_at(scaled, "/metadata/uid");
   if (text_at(status_condition(state, "ScalingActive"), "/reason") != "ScalingDisabled" ||
-      !has_lag()) {
+      !has_lag) {
     starved_since_us_.erase(uid);
     return std::nullopt;
   }

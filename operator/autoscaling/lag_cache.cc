@@ -5,11 +5,23 @@
 
 namespace gantry::ops {
 
-void LagCache::put(Entries entries) {
+void LagCache::put(const std::string& key, LagEntry entry) {
+  {
+    const std::lock_guard lock(mutex_);
+    const auto [known, is_new] = entries_.try_emplace(key);
+    const bool is_same = known->second.wanted.is_active == entry.wanted.is_active &&
+                         known->second.problem.empty() == entry.problem.empty();
+    known->second = std::move(entry);
+    if (!is_new && is_same) return;
+  }
+  added_.notify_all();
+  const std::lock_guard lock(listener_mutex_);
+  if (listener_) listener_(key);
+}
+
+void LagCache::erase(const std::string& key) {
   const std::lock_guard lock(mutex_);
-  if (entries == entries_) return;
-  entries_ = std::move(entries);
-  changed_.notify_all();
+  entries_.erase(key);
 }
 
 LagCache::Entries LagCache::all() const {
@@ -17,35 +29,28 @@ LagCache::Entries LagCache::all() const {
   return entries_;
 }
 
-Result<LagEntry> LagCache::get(const std::string& group) const {
+std::optional<LagEntry> LagCache::find(const std::string& key) const {
   const std::lock_guard lock(mutex_);
-  const auto found = entries_.find(group);
-  if (found == entries_.end()) {
-    return make_error(ErrorCode::kNotFound,
-                      "no GantryConsumerGroup " + group + " with spec.scaling");
-  }
-  if (found->second.problem.empty()) return found->second;
-  return make_error(ErrorCode::kUnavailable, found->second.problem);
+  const auto found = entries_.find(key);
+  return found == entries_.end() ? std::nullopt : std::optional(found->second);
 }
 
-void LagCache::wait_until_known(const std::string& group, std::chrono::milliseconds timeout) const {
-  std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, timeout, [&] { return entries_.contains(group); });
+Result<LagEntry> LagCache::get(const std::string& key) const {
+  auto entry = find(key);
+  if (!entry)
+    return make_error(ErrorCode::kNotFound, "no GantryConsumerGroup " + key + " with spec.scaling");
+  if (!entry->problem.empty()) return make_error(ErrorCode::kUnavailable, entry->problem);
+  return *std::move(entry);
 }
 
-std::optional<bool> LagCache::wait_for_activity_change(const std::string& group,
-                                                       std::optional<bool> told,
-                                                       std::chrono::milliseconds timeout) const {
-  std::optional<bool> active;
+void LagCache::wait_until_known(const std::string& key, std::chrono::milliseconds timeout) const {
   std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, timeout, [&] {
-    const auto found = entries_.find(group);
-    if (found == entries_.end() || !found->second.problem.empty()) return false;
-    if (found->second.active() == told) return false;
-    active = found->second.active();
-    return true;
-  });
-  return active;
+  added_.wait_for(lock, timeout, [&] { return entries_.contains(key); });
+}
+
+void LagCache::listen(Listener listener) {
+  const std::lock_guard lock(listener_mutex_);
+  listener_ = std::move(listener);
 }
 
 }  // namespace gantry::ops

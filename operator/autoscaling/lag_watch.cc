@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "operator/autoscaling/lag_watch.h"
 
+#include <fmt/core.h>
 #include <pthread.h>
 
 #include <algorithm>
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
 #include <utility>
 
 #include "base/clock.h"
@@ -18,16 +17,19 @@
 namespace gantry::ops {
 namespace {
 
-using std::chrono::microseconds;
-using std::chrono::milliseconds;
+constexpr std::int64_t kIdleIntervalUs = 500'000, kBusyIntervalUs = 2'000'000;
+constexpr std::int64_t kSkipUs = 5'000'000;  // after a set has failed, unless its leader changes
+constexpr std::int64_t kFindIntervalUs = 10'000'000;
+constexpr std::size_t kWorkersMax = 8;
 
-constexpr milliseconds kIdleInterval{300};
-constexpr milliseconds kBusyInterval{2000};
-constexpr milliseconds kFindInterval{10'000};
-// Counting the lite topics of a group may take at most a tenth of the time.
-constexpr std::int64_t kLitePauseFactor = 10;
-
-std::int64_t us(milliseconds time) { return microseconds(time).count(); }
+// A name with a separator would spoil the request for all other groups too.
+bool can_be_requested(const GroupTopics& names) {
+  const auto is_plain = [](const std::string& name) {
+    return !name.empty() && std::ranges::all_of(name, [](char c) { return c > ' ' && c != ';'; });
+  };
+  return is_plain(names.group) && std::ranges::all_of(names.topics, is_plain) &&
+         !names.topics.empty() && names.topics.size() <= protocol::SummariesHeader::kNamesMax;
+}
 
 }  // namespace
 
@@ -36,7 +38,7 @@ LagWatch::LagWatch(const config::OperatorConfig& config, std::string name_space,
                    LagCache& cache)
     : cluster_{std::move(name_space), config.cluster_resource},
       config_(config),
-      groups_(std::move(groups)),
+      resources_(std::move(groups)),
       cache_(cache),
       connections_({.security = security}),
       names_(connections_, config.namesrv_addr) {}
@@ -52,60 +54,146 @@ void LagWatch::stop() {
 
 void LagWatch::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "lag-watch");
-  std::mutex mutex;
-  std::condition_variable_any woken;
-  std::unique_lock lock(mutex);
-  do {
-    look();
-  } while (!woken.wait_for(lock, stop, kIdleInterval, [&] { return stop.stop_requested(); }));
-}
-
-void LagWatch::look() {
-  std::map<std::string, Known, std::less<>> before = std::exchange(known_, {});
-  LagCache::Entries entries;
-  for (const auto& [name, object] : groups_().objects) {
-    const auto resource = parse_custom_resource(*object);
-    const auto scaling = resource ? scaling_of(resource->spec) : std::nullopt;
-    if (!scaling) continue;
-    const ClusterReference of = cluster_of(*resource);
-    if (of.name_space != cluster_.name_space || (!of.name.empty() && of != cluster_)) continue;
-    Known known = before.contains(name) ? before.at(name) : Known();
+  std::vector<std::jthread> workers;
+  Lock lock(mutex_);
+  while (!stop.stop_requested()) {
+    follow_groups();
+    if (!groups_.empty()) find_brokers(lock);
+    while (workers.size() < std::min(sets_.size(), kWorkersMax))
+      workers.emplace_back([this, stop] { work(stop); });
     const std::int64_t now_us = system_clock().steady_us();
-    if (now_us >= known.next_us) {
-      find_brokers(now_us);
-      std::string group = text_at(resource->spec, "/group");
-      if (group.empty()) group = resource->name;
-      const auto lag = problem_.empty()
-                           ? lag_of(group, scaling->topics, sets_, connections_)
-                           : Result<GroupLag>(make_error(ErrorCode::kUnavailable, problem_));
-      known.entry = {.lag = lag.value_or(GroupLag()),
-                     .lag_per_replica = scaling->lag_per_replica,
-                     .problem = lag ? std::string() : lag.error().message};
-      if (!lag) find_again_us_ = 0;  // somebody else may lead by now
-      known.next_us = now_us + us(known.entry.active() || !lag ? kBusyInterval : kIdleInterval);
-      if (known.entry.lag.of_lites) {
-        const std::int64_t took_us = system_clock().steady_us() - now_us;
-        known.next_us = std::max(known.next_us, now_us + kLitePauseFactor * took_us);
-      }
-    }
-    entries[name] = known.entry;
-    known_[name] = std::move(known);
+    for (const auto& [key, group] : groups_) publish(*group, now_us);
+    timer_.wait_for(lock, stop, std::chrono::microseconds(kIdleIntervalUs), [] { return false; });
   }
-  cache_.put(std::move(entries));
 }
 
-void LagWatch::find_brokers(std::int64_t now_us) {
+void LagWatch::follow_groups() {
+  auto before = std::exchange(groups_, {});
+  for (const auto& [key, object] : resources_().objects) {
+    std::shared_ptr<Group> group = before.contains(key) ? before.at(key) : nullptr;
+    if (group == nullptr || group->version != object->version) {
+      const auto resource = parse_custom_resource(*object);
+      const auto scaling = resource ? scaling_of(resource->spec) : std::nullopt;
+      if (!scaling) continue;
+      const ClusterReference of = cluster_of(*resource);
+      if (of.name_space != cluster_.name_space || (!of.name.empty() && of != cluster_)) continue;
+      GroupTopics names{text_at(resource->spec, "/group"), scaling->topics};
+      if (names.group.empty()) names.group = resource->name;
+      if (group == nullptr || group->names != names)
+        group = std::make_shared<Group>(Group{key, std::move(names)});
+      group->spec = *scaling;
+      group->version = object->version;
+    }
+    groups_[key] = std::move(group);
+  }
+  for (const auto& [key, group] : before) {
+    group->is_gone = !groups_.contains(key) || groups_.at(key) != group;
+    if (group->is_gone) cache_.erase(key);
+  }
+}
+
+void LagWatch::find_brokers(Lock& lock) {
+  const std::int64_t now_us = system_clock().steady_us();
   if (now_us < find_again_us_) return;
-  find_again_us_ = now_us + us(kFindInterval);
-  // Without a lag, KEDA leaves the replicas as they are.
-  if (const SiteView site = find_site(connections_, config_); !site.is_active()) {
-    problem_ = site.why_idle();
+  find_again_us_ = now_us + kFindIntervalUs;
+  lock.unlock();
+  const SiteView site = find_site(connections_, config_);
+  auto found = site.is_active() ? find_sets(names_, config_.broker_cluster_name,
+                                            config_.broker_names, leaving_names(config_))
+                                : make_error(ErrorCode::kUnavailable, site.why_idle());
+  lock.lock();
+  if (!found) find_again_us_ = now_us + kBusyIntervalUs;
+  // Without NameServers, the known leaders still serve. At a standby, KEDA must change nothing.
+  if (!found && site.is_active() && !sets_.empty()) return;
+  problem_ = found ? std::string() : found.error().message;
+  const auto before = std::exchange(sets_, {});
+  set_names_.clear();
+  for (BrokerSet& one : std::move(found).value_or(std::vector<BrokerSet>())) {
+    set_names_.push_back(one.name);
+    Set& set = *(sets_[one.name] = before.contains(one.name)
+                                       ? before.at(one.name)
+                                       : std::make_shared<Set>(connections_.options()));
+    if (one.leader != set.found.leader) set.due_us = 0;
+    if (one.leader.empty()) find_again_us_ = now_us + kBusyIntervalUs;
+    set.found = std::move(one);
+  }
+}
+
+void LagWatch::work(const std::stop_token& stop) {
+  pthread_setname_np(pthread_self(), "lag-reader");
+  Lock lock(mutex_);
+  while (!stop.stop_requested()) {
+    std::shared_ptr<Set> next;
+    for (const auto& [name, set] : sets_) {
+      if (!set->is_taken && (next == nullptr || set->due_us < next->due_us)) next = set;
+    }
+    const std::int64_t left_us =
+        next == nullptr ? kIdleIntervalUs : next->due_us - system_clock().steady_us();
+    if (next == nullptr || left_us > 0) {
+      timer_.wait_for(lock, stop, std::chrono::microseconds(std::min(left_us, kIdleIntervalUs)),
+                      [] { return false; });
+      continue;
+    }
+    next->is_taken = true;
+    read(*next, lock);
+    next->is_taken = false;
+  }
+}
+
+void LagWatch::read(Set& set, Lock& lock) {
+  const BrokerSet found = set.found;
+  const std::int64_t began_us = system_clock().steady_us();
+  const bool reads_all = began_us >= set.all_due_us;
+  std::vector<std::shared_ptr<Group>> groups;
+  std::vector<GroupTopics> names;
+  for (const auto& [key, group] : groups_) {
+    if (!reads_all && (group->is_active || !group->meter.concerns(found.name))) continue;
+    if (!can_be_requested(group->names)) continue;
+    groups.push_back(group);
+    names.push_back(group->names);
+  }
+  lock.unlock();
+  auto readings = read_loads(set.connections, found, names);
+  const std::int64_t now_us = system_clock().steady_us();
+  lock.lock();
+  if (!readings) {
+    find_again_us_ = 0;  // another member may lead by now
+    set.due_us = set.found.leader == found.leader ? now_us + kSkipUs : 0;
+    set.all_due_us = 0;
+    const std::string& cause = readings.error().message;
+    const std::string problem =
+        found.leader.empty() ? cause : fmt::format("broker set {}: {}", found.name, cause);
+    for (const auto& [key, group] : groups_) group->meter.note_silence(found.name, problem);
     return;
   }
-  auto found =
-      find_sets(names_, config_.broker_cluster_name, config_.broker_names, leaving_names(config_));
-  problem_ = found ? std::string() : found.error().message;
-  if (found) sets_ = *std::move(found);
+  // A leader that is slow to respond spends at most half of its time on this.
+  set.due_us = now_us + std::max(kIdleIntervalUs, now_us - began_us);
+  if (reads_all) set.all_due_us = now_us + kBusyIntervalUs;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    (*readings)[i].at_us = now_us;
+    groups[i]->meter.note(found.name, std::move((*readings)[i]));
+    publish(*groups[i], now_us);
+  }
+}
+
+void LagWatch::publish(Group& group, std::int64_t now_us) {
+  if (group.is_gone) return;
+  LagEntry entry{.group = group.names.group, .lag_per_replica = group.spec.lag_per_replica};
+  if (!can_be_requested(group.names)) {
+    entry.problem = "spec.group or spec.scaling.topics has an invalid name";
+  } else if (!problem_.empty()) {
+    entry.problem = problem_;
+  } else if (group.meter.is_blank()) {
+    return;  // the scaler waits for a new group's first reading
+  } else if (auto figures = group.meter.figures(set_names_, now_us)) {
+    entry.wanted = wanted_replicas(group.spec, *figures);
+    if (figures->broadcasts) entry.problem = entry.group + " consumes in BROADCASTING mode";
+    entry.figures = *std::move(figures);
+  } else {
+    entry.problem = figures.error().message;
+  }
+  group.is_active = entry.wanted.is_active;
+  cache_.put(group.key, std::move(entry));
 }
 
 }  // namespace gantry::ops

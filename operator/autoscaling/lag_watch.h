@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that keeps the LagCache up to date: several times a second for groups without any lag,
-// because the first message is to start a consumer, less often for the others.
+// Keeps the LagCache up to date. One thread follows the resources and the broker sets, and up to
+// eight others ask the sets, so that a silent set delays no other. Idle groups are read twice a
+// second, because their first message is to start a consumer, and the others every two seconds.
 #pragma once
 
+#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
+#include <mutex>
 #include <stop_token>
 #include <string>
 #include <thread>
@@ -15,6 +19,7 @@
 #include "client/name_server.h"
 #include "config/operator_config.h"
 #include "kube/object_copy.h"
+#include "operator/autoscaling/group_lag.h"
 #include "operator/autoscaling/lag_cache.h"
 #include "operator/common/custom_resource.h"
 
@@ -34,24 +39,46 @@ class LagWatch {
   void stop();  // idempotent
 
  private:
-  struct Known {
-    LagEntry entry;
-    std::int64_t next_us = 0;  // when to ask again
+  struct Group {
+    std::string key;
+    GroupTopics names;
+    ScalingSpec spec{};
+    std::string version{};  // of the resource
+    GroupMeter meter{};
+    bool is_active = false;
+    bool is_gone = false;  // a worker may still hold it
   };
+  struct Set {
+    explicit Set(const client::Connections::Options& options) : connections(options) {}
+
+    BrokerSet found;
+    std::int64_t due_us = 0, all_due_us = 0;  // when to read the idle groups, and all groups
+    bool is_taken = false;                    // by a worker, which then owns `connections`
+    client::Connections connections;
+  };
+  using Lock = std::unique_lock<std::mutex>;
+
   void run(const std::stop_token& stop);
-  void look();
-  void find_brokers(std::int64_t now_us);
+  void follow_groups();
+  void find_brokers(Lock& lock);
+  void work(const std::stop_token& stop);
+  void read(Set& set, Lock& lock);
+  void publish(Group& group, std::int64_t now_us);
 
   const ClusterReference cluster_;
   const config::OperatorConfig config_;
-  const std::function<kube::CopyView()> groups_;
+  const std::function<kube::CopyView()> resources_;
   LagCache& cache_;
-  client::Connections connections_;
+  client::Connections connections_;  // of the first thread
   client::NameServer names_;
-  std::vector<BrokerSet> sets_;
-  std::string problem_;  // no NameServer answers, or this site is not the primary
+
+  std::mutex mutex_;                   // for all that follows
+  std::condition_variable_any timer_;  // only a stop request ends a wait early
+  std::map<std::string, std::shared_ptr<Group>, std::less<>> groups_;
+  std::map<std::string, std::shared_ptr<Set>> sets_;
+  std::vector<std::string> set_names_;
+  std::string problem_;  // why there are no sets
   std::int64_t find_again_us_ = 0;
-  std::map<std::string, Known, std::less<>> known_;
   std::jthread thread_;
 };
 

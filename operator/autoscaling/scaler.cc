@@ -3,11 +3,12 @@
 
 #include <grpcpp/grpcpp.h>
 
-#include <atomic>
+#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include "external_scaler.grpc.pb.h"
+#include "operator/autoscaling/activity_streams.h"
 #include "operator/autoscaling/scaler_tls.h"
 #include "operator/autoscaling/scaling_spec.h"
 
@@ -24,10 +25,7 @@ using grpc::Status;
 using grpc::StatusCode;
 
 constexpr const char* kMetric = "lag";
-// Each stream occupies a thread. KEDA falls back to polling if it gets none.
-constexpr int kStreamsMax = 100;
-constexpr int kThreadsMax = kStreamsMax + 20;
-constexpr std::chrono::milliseconds kCheckInterval{500};  // whether anybody still listens
+constexpr int kThreadsMax = 120;
 // KEDA calls as soon as a ScaledObject exists, possibly before the cache has the group. The scaler
 // waits for it, because after "not found" KEDA retries only much later.
 constexpr std::chrono::milliseconds kNewGroupMax{2000};
@@ -37,96 +35,85 @@ Status status_of(const Error& error) {
           error.message};
 }
 
+std::string metadata_of(const ScaledObjectRef& ref, const char* name) {
+  const auto found = ref.scalermetadata().find(name);
+  return found == ref.scalermetadata().end() ? std::string() : found->second;
+}
+
+// KEDA reads the target only when the ScaledObject changes. So the target in the ScaledObject that
+// KEDA has seen decides, even if the resource has another by now.
+std::int64_t target_of(const ScaledObjectRef& ref, const LagEntry& entry) {
+  const std::string text = metadata_of(ref, kTargetMetadata);
+  std::int64_t target = 0;
+  std::from_chars(text.data(), text.data() + text.size(), target);
+  return target > 0 ? target : entry.lag_per_replica;
+}
+
+using externalscaler::ExternalScaler;
+using ScalerService = ExternalScaler::WithCallbackMethod_StreamIsActive<ExternalScaler::Service>;
+
 }  // namespace
 
-class Scaler::Service final : public externalscaler::ExternalScaler::Service {
+class Scaler::Service final : public ScalerService {
  public:
-  explicit Service(const LagCache& cache) : cache_(cache) {}
-  void end_streams() { ending_ = true; }
+  explicit Service(LagCache& cache) : cache_(cache), streams_(cache) {}
+  void end_streams() { streams_.end_all(); }
 
   Status IsActive(ServerContext* /*context*/, const ScaledObjectRef* ref,
                   IsActiveResponse* response) override {
-    const auto entry = find(*ref);
+    const auto entry = cache_.get(group_of(*ref));
     if (!entry) return status_of(entry.error());
-    response->set_result(entry->active());
+    response->set_result(entry->wanted.is_active);
     return Status::OK;
   }
 
-  Status StreamIsActive(ServerContext* context, const ScaledObjectRef* ref,
-                        grpc::ServerWriter<IsActiveResponse>* writer) override {
-    const std::string group = group_of(*ref);
-    if (const auto entry = cache_.get(group);
-        !entry && entry.error().code == ErrorCode::kNotFound) {
-      return status_of(entry.error());
-    }
-    const Stream stream(streams_);
-    if (stream.number > kStreamsMax) {
-      return {StatusCode::RESOURCE_EXHAUSTED, "there are too many streams already"};
-    }
-    std::optional<bool> told;
-    while (!ending_ && !context->IsCancelled()) {
-      const auto active = cache_.wait_for_activity_change(group, told, kCheckInterval);
-      if (!active) continue;
-      IsActiveResponse response;
-      response.set_result(*active);
-      if (!writer->Write(response)) break;
-      told = active;
-    }
-    return Status::OK;
+  using ScalerService::StreamIsActive;
+  ActivityStreams::Reactor* StreamIsActive(grpc::CallbackServerContext* /*context*/,
+                                           const ScaledObjectRef* ref) override {
+    return streams_.open(metadata_of(*ref, kGroupMetadata));
   }
 
   Status GetMetricSpec(ServerContext* /*context*/, const ScaledObjectRef* ref,
                        GetMetricSpecResponse* response) override {
     const std::string group = group_of(*ref);
-    const auto entries = cache_.all();
-    const auto entry = entries.find(group);  // also while its lag is not known
-    if (entry == entries.end()) return status_of(cache_.get(group).error());
+    const auto entry = cache_.find(group);  // also while its lag is not known
+    if (!entry)
+      return {StatusCode::NOT_FOUND, "no GantryConsumerGroup " + group + " with spec.scaling"};
     auto* spec = response->add_metricspecs();
     spec->set_metricname(kMetric);
-    spec->set_targetsize(entry->second.lag_per_replica);
-    spec->set_targetsizefloat(static_cast<double>(entry->second.lag_per_replica));
+    spec->set_targetsize(target_of(*ref, *entry));
+    spec->set_targetsizefloat(static_cast<double>(spec->targetsize()));
     return Status::OK;
   }
 
   Status GetMetrics(ServerContext* /*context*/, const GetMetricsRequest* request,
                     GetMetricsResponse* response) override {
-    const auto entry = find(request->scaledobjectref());
+    const ScaledObjectRef& ref = request->scaledobjectref();
+    const auto entry = cache_.get(group_of(ref));
     if (!entry) return status_of(entry.error());
     auto* value = response->add_metricvalues();
     value->set_metricname(kMetric);
-    value->set_metricvalue(entry->capped());
-    value->set_metricvaluefloat(static_cast<double>(entry->capped()));
+    value->set_metricvalue(entry->metric(target_of(ref, *entry)));
+    value->set_metricvaluefloat(static_cast<double>(value->metricvalue()));
     return Status::OK;
   }
 
  private:
-  struct Stream {
-    explicit Stream(std::atomic<int>& streams) : all(streams), number(++streams) {}
-    ~Stream() { --all; }
-    Stream(const Stream&) = delete;
-    Stream& operator=(const Stream&) = delete;
-    std::atomic<int>& all;
-    const int number;
-  };
-
   std::string group_of(const ScaledObjectRef& ref) const {
-    const auto found = ref.scalermetadata().find(kGroupMetadata);
-    if (found == ref.scalermetadata().end()) return {};
-    cache_.wait_until_known(found->second, kNewGroupMax);
-    return found->second;
+    std::string group = metadata_of(ref, kGroupMetadata);
+    if (!group.empty()) cache_.wait_until_known(group, kNewGroupMax);
+    return group;
   }
-  Result<LagEntry> find(const ScaledObjectRef& ref) const { return cache_.get(group_of(ref)); }
 
   const LagCache& cache_;
-  std::atomic<int> streams_ = 0;
-  std::atomic<bool> ending_ = false;
+  ActivityStreams streams_;
 };
 
 struct Scaler::Server {
   std::unique_ptr<grpc::Server> grpc;
 };
 
-Scaler::Scaler(const LagCache& cache) : service_(std::make_unique<Service>(cache)) {}
+Scaler::Scaler(LagCache& cache) : service_(std::make_unique<Service>(cache)) {}
 Scaler::~Scaler() { stop(); }
 
 Result<int> Scaler::start(const std::string& address, int port, const std::string& tls) {

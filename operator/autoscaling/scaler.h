@@ -14,7 +14,7 @@ namespace gantry::ops {
 class Scaler {
  public:
   // `cache` outlives the scaler.
-  explicit Scaler(const LagCache& cache);
+  explicit Scaler(LagCache& cache);
   ~Scaler();  // stops
   Scaler(const Scaler&) = delete;
   Scaler& operator=(const Scaler&) = delete;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "operator/autoscaling/scaling_spec.h"
 
+#include <fmt/core.h>
+
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "json/fields.h"
@@ -45,18 +48,29 @@ std::optional<ScalingSpec> scaling_of(const Json& spec) {
   number("/minReplicas", scaling.replicas_min);
   number("/maxReplicas", scaling.replicas_max);
   number("/idleSeconds", scaling.idle_s);
+  number("/maxWaitSeconds", scaling.wait_max_s);
+  if (const Json& rate = value_at(given, "/ratePerReplica"); rate.is_number() && rate > 0)
+    scaling.rate_per_replica = rate.get<double>();
+  // The CRD has the same bounds.
+  scaling.lag_per_replica = std::max<std::int64_t>(scaling.lag_per_replica, 1);
+  scaling.wait_max_s = std::max<std::int64_t>(scaling.wait_max_s, 1);
   return scaling;
+}
+
+std::string scaling_key(const CustomResource& resource) {
+  const bool is_foreign = cluster_of(resource).name_space != resource.name_space;
+  return is_foreign ? resource.name_space + "/" + resource.name : resource.name;
 }
 
 Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
                    const ScalerAccess& scaler) {
-  // As the operator's copy of the resources names it.
-  const bool is_foreign = cluster_of(resource).name_space != resource.name_space;
-  const std::string key = is_foreign ? resource.name_space + "/" + resource.name : resource.name;
   Json trigger{{"type", "external-push"},
                {"name", "lag"},
                {"metricType", "AverageValue"},
-               {"metadata", {{"scalerAddress", scaler.address}, {kGroupMetadata, key}}}};
+               {"metadata",
+                {{"scalerAddress", scaler.address},
+                 {kGroupMetadata, scaling_key(resource)},
+                 {kTargetMetadata, std::to_string(scaling.lag_per_replica)}}}};
   if (scaler.encrypted) trigger["metadata"]["enableTLS"] = "true";
   if (!scaler.ca_secret.empty()) trigger["authenticationRef"] = {{"name", resource.name}};
   return {{"apiVersion", kScaledObjectGroup},
@@ -73,14 +87,28 @@ Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
             {"triggers", Json::array({std::move(trigger)})}}}};
 }
 
-Json trigger_authentication(const CustomResource& resource, const ScalerAccess& scaler) {
-  return {{"apiVersion", kScaledObjectGroup},
-          {"kind", "TriggerAuthentication"},
-          {"metadata", owned_by(resource)},
-          {"spec",
-           {{"secretTargetRef",
-             Json::array(
-                 {{{"parameter", "caCert"}, {"name", scaler.ca_secret}, {"key", "ca.crt"}}})}}}};
+Json trigger_authentication(const CustomResource& resource, const ScalerAccess& scaler,
+                            const std::string& ca_config_map) {
+  const bool is_secret = ca_config_map.empty();
+  const Json source{{"parameter", "caCert"},
+                    {"name", is_secret ? scaler.ca_secret : ca_config_map},
+                    {"key", "ca.crt"}};
+  return {
+      {"apiVersion", kScaledObjectGroup},
+      {"kind", "TriggerAuthentication"},
+      {"metadata", owned_by(resource)},
+      {"spec", {{is_secret ? "secretTargetRef" : "configMapTargetRef", Json::array({source})}}}};
+}
+
+Json ca_config_map(const CustomResource& resource, const std::string& ca) {
+  Json metadata = owned_by(resource);
+  metadata["name"] =
+      fmt::format("gantry-scaler-ca-{:016x}", std::hash<std::string>()(resource.uid + ca));
+  return {{"apiVersion", "v1"},
+          {"kind", "ConfigMap"},
+          {"metadata", metadata},
+          {"immutable", true},
+          {"data", {{"ca.crt", ca}}}};
 }
 
 }  // namespace gantry::ops

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the consumers of a group scale with its lag: `spec.scaling` of a GantryConsumerGroup, and the
-// ScaledObject that asks KEDA for it. Plain values.
+// How the consumers of a group scale with its load: `spec.scaling` of a GantryConsumerGroup, and
+// the ScaledObject that asks KEDA for it. Plain values.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +14,9 @@
 namespace gantry::ops {
 
 inline constexpr const char* kScaledObjectGroup = "keda.sh/v1alpha1";
-// Of the trigger's metadata: the GantryConsumerGroup that it is about.
+// Of the trigger's metadata: the GantryConsumerGroup that it is about, and its target per replica.
 inline constexpr const char* kGroupMetadata = "consumerGroup";
+inline constexpr const char* kTargetMetadata = "lagPerReplica";
 
 struct ScalingSpec {
   std::vector<std::string> topics{};
@@ -24,24 +25,35 @@ struct ScalingSpec {
   std::string target_kind = "Deployment";
   std::string target{};
   std::int64_t lag_per_replica = 1000;
+  std::optional<double> rate_per_replica{};  // messages per second; replaces lag_per_replica's rule
+  std::int64_t wait_max_s = 60;
   std::int64_t replicas_min = 0;
   std::int64_t replicas_max = 1;
-  std::int64_t idle_s = 300;  // without any lag, before the last consumer goes
+  std::int64_t idle_s = 300;  // without lag or deliveries, before the last consumer goes
 };
 
 // Of a spec; nothing: the group does not scale.
 std::optional<ScalingSpec> scaling_of(const nlohmann::json& spec);
+
+// The resource's name, with its namespace if that is not the cluster's.
+std::string scaling_key(const CustomResource& resource);
 
 // How KEDA reaches the operator.
 struct ScalerAccess {
   std::string address{};  // host:port
   bool encrypted = false;
   std::string ca_secret{};  // with the ca.crt to check its certificate with; may be empty
+  std::string ca_file{};    // where that Secret's ca.crt is mounted
 };
 
 // Both have the resource's name, and end with it.
 nlohmann::json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
                              const ScalerAccess& scaler);
-nlohmann::json trigger_authentication(const CustomResource& resource, const ScalerAccess& scaler);
+// With `ca_config_map`, KEDA reads the CA from there instead of the Secret.
+nlohmann::json trigger_authentication(const CustomResource& resource, const ScalerAccess& scaler,
+                                      const std::string& ca_config_map = {});
+// KEDA looks for the CA in the resource's namespace. Each CA gets a ConfigMap with another name, so
+// the operator needs no permission to read or change ConfigMaps.
+nlohmann::json ca_config_map(const CustomResource& resource, const std::string& ca);
 
 }  // namespace gantry::ops

@@ -110,12 +110,14 @@ class ManagedKind {
   virtual Result<void> forget(client::NameServer& names, const std::string& cluster,
                               const std::string& name) = 0;
   // Reconciles what else belongs to the resource, such as a KEDA ScaledObject or a move. It is
-  // called once every broker set of the scope matches the spec.
+  // called once every broker set of the scope matches the spec or, with outlasts_outages(), every
+  // set that has a leader.
   virtual Besides look_after(const CustomResource& /*resource*/, const std::string& /*name*/,
                              const std::vector<BrokerSet>& /*sets*/,
                              const std::stop_token& /*stop*/) {
     return {};
   }
+  virtual bool outlasts_outages() const { return false; }
 };
 
 }  // namespace gantry::ops

@@ -40,6 +40,7 @@ class GroupKind final : public ManagedKind {
                      const std::vector<BrokerSet>& sets, const std::stop_token& stop) override {
     return scaling_.look_after(resource, name, sets, stop);
   }
+  bool outlasts_outages() const override { return true; }
 
  private:
   const protocol::SubscriptionGroupConfig* find(const std::string& set,

@@ -27,8 +27,9 @@ constexpr std::int64_t kOldDefinitionMs = 60'000;
 constexpr const char* kNameTaken = "NameTaken";
 constexpr const char* kMoving = "Moving";
 // Status fields that an older CRD lacks.
-constexpr std::array<std::string_view, 4> kNewerFields{"cluster", "placement", "fixedBecause",
-                                                       "reorderedGeneration"};
+constexpr std::array<std::string_view, 9> kNewerFields{
+    "cluster",           "placement",      "fixedBecause", "reorderedGeneration",   "lag",
+    "arrivalsPerSecond", "wantedReplicas", "limitedBy",    "observedRatePerReplica"};
 
 bool may_pass(const Error& error) {
   return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kTimeout ||
@@ -360,13 +361,16 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
   judgement.warning = scope.warning;
   if (!refusals.empty())
     return conclude(Truth::kNo, "BrokerRefuses", numbered(Cause::kSpecRefused, refusals));
-  if (!problems.empty()) {
+  if (problems.empty()) {
+    owners_.assign(claim.name, resource, policy_of(resource));
+    conclude(Truth::kYes, "AsSpecified",
+             fmt::format("{} {} is on {}", kind_.thing(), claim.name, there));
+  } else {
     settled_ = false;
-    return conclude(Truth::kNo, "BrokerUnavailable", numbered(Cause::kNoLeader, problems));
+    conclude(Truth::kNo, "BrokerUnavailable", numbered(Cause::kNoLeader, problems));
+    if (!kind_.outlasts_outages() || !is_owner(claim) || resource.dry_run || cluster.dry_run)
+      return judgement;
   }
-  owners_.assign(claim.name, resource, policy_of(resource));
-  conclude(Truth::kYes, "AsSpecified",
-           fmt::format("{} {} is on {}", kind_.thing(), claim.name, there));
   ManagedKind::Besides besides = kind_.look_after(resource, claim.name, sets_, stop);
   if (!besides.unfinished.empty()) conclude(Truth::kNo, kMoving, besides.unfinished);
   judgement.others = std::move(besides.conditions);

@@ -104,7 +104,7 @@ def encrypt():
             "-keyout", paths["tls.key"], "-out", paths["tls.crt"])
         namespaced("create", "secret", "generic", "mq-scaler-tls", f"--from-file=ca.crt={paths['tls.crt']}",
                    *(f"--from-file={name}={path}" for name, path in paths.items()))
-    upgrade(example("docs/operations/operator.md", "tlsSecret"))
+    upgrade(example("docs/guide/autoscaling.md", "tlsSecret"))
     namespaced("rollout", "status", f"deployment/{OPERATOR}", "--timeout=60s")
     until("the ScaledObject to name the certificate",
           lambda: release.get("scaledobject", RESOURCE)["spec"]["triggers"][0].get("authenticationRef"))
@@ -187,17 +187,17 @@ def as_documented():
     namespaced("apply", "-f", SAMPLES)  # with the topic
     wait_for_reason("gantrytopic", PAGE_TOPIC, "AsSpecified")
     deploy_nobody(PAGE_APP, PAGE_TOPIC, "consume", "0", PAGE_RESOURCE)
-    wait = example("docs/operations/operator.md", "--for=condition=Scaling").replace("-n mq", f"-n {release.NAMESPACE}")
+    wait = example("docs/guide/autoscaling.md", "--for=condition=Scaling").replace("-n mq", f"-n {release.NAMESPACE}")
     received = Received(PAGE_APP)
     try:
-        namespaced("apply", "-f", "-", text_in=example("docs/operations/operator.md", "kind: GantryConsumerGroup"))
+        namespaced("apply", "-f", "-", text_in=example("docs/guide/autoscaling.md", "kind: GantryConsumerGroup"))
         run("bash", "-c", wait)
         send(0, 1, PAGE_TOPIC)
         until("the first message to be consumed", lambda: "wave-0" in received.bodies())
     finally:
         received.end()
     namespaced("delete", "gantryconsumergroup", PAGE_RESOURCE)
-    upgrade(example("docs/operations/operator.md", "autoscaling:"))
+    upgrade(example("docs/guide/autoscaling.md", "autoscaling:"))
     run("bash", "-c", wait)
     namespaced("wait", "--for=condition=Ready", "--timeout=60s", f"scaledobject/{PAGE_RESOURCE}")
     upgrade("")

@@ -32,6 +32,12 @@ app.kubernetes.io/component: operator
 - apiGroups: [keda.sh]
   resources: [scaledobjects, triggerauthentications]
   verbs: [get, create, patch, delete]
+{{- if .Values.operator.scaler.tlsSecret }}
+# The scaler's CA, which KEDA reads in the namespace of each group.
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [create]
+{{- end }}
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
   verbs: [get]

@@ -32,7 +32,7 @@ HEAVY = (
     "members.who-is-far-behind-*", "join.waits-for-who-has-much-*", "limits.grpc-streams-that-are-never-read",
     "limits.the-lag-of-many-lite-topics", "limits.answers-that-*", "limits.grpc-requests-of-many-empty-parts",
     "limits.many-connections-ask-for-lists", "limits.pulls-that-wait",
-    "placement-clients.*", "placement-scale.*",
+    "placement-clients.*", "placement-scale.*", "autoscaling-scale.*",
     "spring.*", "standby-clients.*", "history-clients.*", "cli.daily-commands-on-rocketmq-4",
     "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",
 )
@@ -60,7 +60,7 @@ SLOW = ("trends.*", "standby.*", "standby-commands.*", "standby-operator.*", "ti
         "tier-space.an-outage-*", "tier-space.a-full-bucket-*", "ownership.users-of-a-lost-*",
         "recall.keeps-its-place-*", "lineage.backups-go-on-*", "lineage.the-newest-*", "lineage.a-backup-that-*",
         "placement-operator.*", "placement.a-leaving-set-*", "placement.a-reset-*", "placement.a-retired-*",
-        "placement.the-last-*",
+        "placement.the-last-*", "autoscaling.consumers-*", "autoscaling.goes-*",
         "step-down.*", "departed.lite-*", "departed.pulls-*", "departed.grpc-receives-through-a-follower",
         "frames.the-largest-*", "frames.many-*", "forks.consumers-that-commit-*",
         "name-conflict.*-a-lost-host", "name-conflict.*-a-failover")

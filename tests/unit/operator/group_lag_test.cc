@@ -14,13 +14,15 @@ using gantry::test::with_body;
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// The topic chats has lite topics. The group agents is 7 messages behind in its one queue.
+// A leader of an earlier release. The topic chats has lite topics. The group agents is 7 messages
+// behind in its one queue.
 class GroupLagTest : public ::testing::Test {
  protected:
   GroupLagTest() {
     protocol::TopicConfig chats;
     chats.topic_name = "chats";
     chats.attributes["message.type"] = "LITE";
+    leader.on(RequestCode::kGetSummaries, with_body(protocol::Summaries().to_json()));
     leader.on(RequestCode::kGetTopicConfig, with_body(chats.to_json()));
     leader.on(RequestCode::kGetConsumeStats, [](const protocol::Command& request) {
       protocol::ConsumeStats stats;
@@ -37,34 +39,70 @@ class GroupLagTest : public ::testing::Test {
     info.most = {{"chat-1", 3}, {"chat-2", 2}};
     leader.on(RequestCode::kGetLiteGroupInfo, with_body(info.to_json()));
   }
-  Result<GroupLag> lag_on_two_sets() {
-    BrokerSet set;
-    set.leader = leader.address();
-    return lag_of("agents", {"chats"}, {set, set}, connections);
+  Result<std::vector<LoadReading>> read(const std::vector<GroupTopics>& groups,
+                                        bool is_draining = false) {
+    return read_loads(connections, {.leader = leader.address(), .is_draining = is_draining},
+                      groups);
+  }
+  protocol::GroupLoad load(bool is_draining = false) {
+    const LoadReading reading = read({{"agents", {"chats"}}}, is_draining).value().at(0);
+    EXPECT_FALSE(reading.term);
+    return reading.load;
   }
 
   test::FakeLeader leader;
   client::Connections connections{{}};
 };
 
-TEST_F(GroupLagTest, LiteTopicsWithMessagesCountAsQueues) {
+TEST_F(GroupLagTest, FiveHundredGroupsTakeThreeRequests) {
+  std::size_t served_max = 200;
+  leader.on(RequestCode::kGetSummaries, [&](const protocol::Command& request) {
+    const auto asked =
+        static_cast<std::size_t>(std::ranges::count(request.find("groups").value(), ';')) + 1;
+    return with_body(
+        protocol::Summaries{.topics = {},
+                            .groups = {},
+                            .term = 3,
+                            .loads = std::vector<protocol::GroupLoad>(std::min(asked, served_max))}
+            .to_json());
+  });
+  std::vector<GroupTopics> groups;
+  groups.reserve(500);
+  for (int i = 0; i < 500; ++i)
+    groups.push_back({"g" + std::to_string(i), {"all", "t" + std::to_string(i)}});
+  EXPECT_EQ(read(groups).value().size(), 500U);
+  const auto requests = leader.requests(RequestCode::kGetSummaries);
+  ASSERT_EQ(requests.size(), 3U);
+  EXPECT_TRUE(requests[1].find("topics")->starts_with("all;t198;t199;"));
+  EXPECT_TRUE(requests[1].find("groupTopics")->starts_with("0,1;0,2;"));
+  served_max = 7;
+  EXPECT_EQ(read(groups).value().back().term, 3);
+  served_max = 0;
+  EXPECT_FALSE(read(groups));
+}
+
+TEST_F(GroupLagTest, CountsLiteTopicsWithMessages) {
   bind_to("chats");
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 4, true}));
+  EXPECT_EQ(load().lag, 5);
+  EXPECT_EQ(load().lite_topics, 2);
 }
 
 TEST_F(GroupLagTest, AGroupThatIsNotBoundToTheTopicReadsItsQueues) {
   bind_to("tasks");
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{14, 2, false}));
+  EXPECT_EQ(load().lag, 7);
+  EXPECT_EQ(load().queues, std::vector{1});
   leader.on(RequestCode::kGetLiteGroupInfo, refuse(ResponseCode::kInvalidParameter, "not bound"));
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{14, 2, false}));
+  EXPECT_EQ(load().lag, 7);
+  EXPECT_FALSE(load().lite_topics);
 }
 
-TEST_F(GroupLagTest, AThrottledGroupHasNoUseForMoreConsumers) {
+TEST_F(GroupLagTest, ReportsAQuotaAndTheConsumers) {
   bind_to("chats");
+  EXPECT_FALSE(load().is_throttled);
   leader.quotas.throttled["agents"] = "group agents";
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 1, true}));
   leader.online["agents"].connection_set = {{"a", "10.0.0.1:1"}, {"b", "10.0.0.2:1"}};
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{10, 2, true}));
+  EXPECT_TRUE(load().is_throttled);
+  EXPECT_EQ(load().consumers, 2);
 }
 
 TEST_F(GroupLagTest, FilteredMessagesCountOnlyOnADrainingSet) {
@@ -76,14 +114,13 @@ TEST_F(GroupLagTest, FilteredMessagesCountOnlyOnADrainingSet) {
     }
     return with_body(stats.to_json());
   });
-  EXPECT_EQ(lag_on_two_sets().value_or(GroupLag()), (GroupLag{0, 2, false}));
-  const BrokerSet draining{.leader = leader.address(), .is_draining = true};
-  EXPECT_EQ(lag_of("agents", {"chats"}, {draining}, connections).value_or(GroupLag()).messages, 7);
+  EXPECT_EQ(load().lag, 0);
+  EXPECT_EQ(load(true).lag, 7);
 }
 
 TEST_F(GroupLagTest, ABusyLeaderMakesTheLagUnknown) {
   leader.on(RequestCode::kGetLiteGroupInfo, refuse(ResponseCode::kSystemBusy, "busy"));
-  EXPECT_FALSE(lag_on_two_sets());
+  EXPECT_FALSE(read({{"agents", {"chats"}}}));
 }
 
 }  // namespace

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <atomic>
 #include <map>
 #include <nlohmann/json.hpp>
 
@@ -25,6 +24,7 @@ class GroupScalingTest : public ::testing::Test {
     api.answer([this](const httplib::Request& request, httplib::Response& response) {
       objects.serve(request, response);
     });
+    lags.put("billing", {});
   }
   Condition look_after(const std::string& name, const std::vector<BrokerSet>& sets = {}) {
     CustomResource resource{.name = name,
@@ -35,6 +35,7 @@ class GroupScalingTest : public ::testing::Test {
                                        {"startFrom", "latest"},
                                        {"target", {{"name", "app"}}}}}},
                             .status = status};
+    if (!cluster.empty()) resource.spec["cluster"] = cluster;
     const auto besides = scaling.look_after(resource, name, sets, {});
     status = besides.more;
     settled = besides.settled;
@@ -42,14 +43,23 @@ class GroupScalingTest : public ::testing::Test {
   }
 
   Json status = Json::object();  // as the last look left it
-  bool settled = false;          // likewise
+  std::string cluster;
+  bool settled = false;  // likewise
   kube::test::FakeObjects objects;
   kube::test::FakeApi api;
   kube::ApiClient client{api.account(), {}};
   client::Connections connections{{}};
   sidecar::test::SteppedClock clock;
-  GroupScaling scaling{
-      client, connections, {.address = "op:1", .encrypted = true, .ca_secret = "tls"}, clock};
+  kube::test::ScratchDirectory mounted;
+  LagCache lags;
+  GroupScaling scaling{client,
+                       connections,
+                       {.address = "op:1",
+                        .encrypted = true,
+                        .ca_secret = "tls",
+                        .ca_file = mounted.path() + "/ca.crt"},
+                       lags,
+                       clock};
 };
 
 TEST_F(GroupScalingTest, AsksKedaWithACertificate) {
@@ -103,18 +113,11 @@ TEST_F(GroupScalingTest, IsTrueOnlyWhileKedaAndItsAutoscalerScale) {
 }
 
 TEST_F(GroupScalingTest, IsFalseWhenKedaStartsNoConsumerForALag) {
-  std::atomic<std::int64_t> lag = 0;
-  test::FakeLeader leader;
-  leader.on(Code::kGetTopicConfig, gantry::test::with_body(protocol::TopicConfig().to_json()));
-  leader.on(Code::kQueryConsumerOffset, protocol::Command::response(0).with("offset", 0));
-  leader.on(Code::kGetConsumeStats, [&](const protocol::Command&) {
-    protocol::ConsumeStats stats;
-    stats.offset_table[{"orders", "broker-0", 0}].broker_offset = lag;
-    return gantry::test::with_body(stats.to_json());
-  });
+  std::int64_t lag = 0;
   const auto after_a_minute = [&] {
+    lags.put("billing", {.figures = {.lag = lag}});
     clock.advance(std::chrono::minutes(1));
-    return look_after("billing", {{.name = "broker-0", .leader = leader.address()}}).reason;
+    return look_after("billing").reason;
   };
   after_a_minute();
   ASSERT_TRUE(
@@ -131,6 +134,50 @@ TEST_F(GroupScalingTest, IsFalseWhenKedaStartsNoConsumerForALag) {
   EXPECT_EQ(after_a_minute(), "WaitingForKeda");
   lag = 0;
   EXPECT_EQ(after_a_minute(), "ScaledByKeda");
+
+  lags.put("billing", {.figures = {.missing = "b is down"}});
+  const Condition partly = look_after("billing", {{.name = "b"}});
+  EXPECT_EQ(std::pair(partly.status, partly.reason),
+            std::pair(Truth::kYes, std::string("SetMissing")));
+  EXPECT_TRUE(partly.message.ends_with("b is down"));
+  lags.put("billing", {.problem = "all are down"});
+  EXPECT_EQ(look_after("billing").reason, "LagUnknown");
+  EXPECT_FALSE(status.contains("lag"));
+}
+
+// A status that changed in every pass would start the next one.
+TEST_F(GroupScalingTest, RefreshesTheFiguresOnlyNowAndThen) {
+  lags.put("billing", {.figures = {.lag = 9, .arrivals = 0.12345, .observed_rate = 123.4},
+                       .wanted = {.replicas = 8, .limited_by = ReplicaLimit::kQueues}});
+  look_after("billing");
+  Json wanted{{"lag", 9},
+              {"arrivalsPerSecond", 0.123},
+              {"wantedReplicas", 8},
+              {"limitedBy", "Queues"},
+              {"observedRatePerReplica", 123},
+              {"started", true},
+              {"scaledObject", "billing"}};
+  EXPECT_EQ(status, wanted);
+  lags.put("billing", {.figures = {.arrivals = 0}});
+  look_after("billing");
+  EXPECT_EQ(status, wanted);
+  clock.advance(std::chrono::seconds(30));
+  look_after("billing");
+  wanted.update({{"lag", 0}, {"arrivalsPerSecond", 0}, {"wantedReplicas", 0}});
+  wanted.erase("limitedBy");
+  EXPECT_EQ(status, wanted);
+}
+
+TEST_F(GroupScalingTest, AGroupInAnotherNamespaceGetsEachCaInAConfigMap) {
+  cluster = "mq/mq";
+  for (const char* ca : {"first", "first", "renewed"}) {
+    mounted.write("ca.crt", ca);
+    EXPECT_EQ(look_after("billing").reason, "WaitingForKeda");
+    Json spec = objects.get("triggerauthentications", "billing")["spec"];
+    EXPECT_FALSE(spec.contains("secretTargetRef"));
+    EXPECT_EQ(objects.get("configmaps", spec["configMapTargetRef"][0]["name"])["data"]["ca.crt"],
+              ca);
+  }
 }
 
 TEST_F(GroupScalingTest, LeavesAloneWhatOthersHaveMade) {

@@ -6,6 +6,7 @@
 #include <grpcpp/grpcpp.h>
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <future>
 
 #include "external_scaler.grpc.pb.h"
@@ -26,10 +27,11 @@ class ScalerTest : public ::testing::Test {
     (*ref.mutable_scalermetadata())["consumerGroup"] = "billing";
   }
   void say(std::int64_t messages, std::string problem = {}) {
-    cache.put({{"billing",
-                {.lag = {.messages = messages, .queues = 4},
-                 .lag_per_replica = 10,
-                 .problem = std::move(problem)}}});
+    const GroupFigures figures{.lag = messages, .queues = 4};
+    cache.put("billing", {.figures = figures,
+                          .wanted = wanted_replicas({.lag_per_replica = 10}, figures),
+                          .lag_per_replica = 10,
+                          .problem = std::move(problem)});
   }
   grpc::Status metrics(externalscaler::GetMetricsResponse& response) {
     grpc::ClientContext context;
@@ -61,6 +63,37 @@ TEST_F(ScalerTest, TellsTheLagUpToWhatQueuesCanUse) {
   EXPECT_EQ(spec.metricspecs(0).targetsizefloat(), 10);
 }
 
+TEST_F(ScalerTest, AsksForTheSameReplicasWhileKedaHasAnOlderTarget) {
+  say(30);
+  (*ref.mutable_scalermetadata())["lagPerReplica"] = "1000";
+  externalscaler::GetMetricsResponse response;
+  ASSERT_TRUE(metrics(response).ok());
+  EXPECT_EQ(response.metricvalues(0).metricvalue(), 3000);
+}
+
+TEST_F(ScalerTest, EveryGroupHasAStream) {
+  constexpr std::size_t kGroups = 500;
+  std::deque<grpc::ClientContext> contexts(kGroups);
+  std::vector<std::unique_ptr<grpc::ClientReader<externalscaler::IsActiveResponse>>> streams;
+  for (grpc::ClientContext& context : contexts) {
+    (*ref.mutable_scalermetadata())["consumerGroup"] = std::to_string(streams.size());
+    streams.push_back(client->StreamIsActive(&context, ref));
+  }
+  externalscaler::IsActiveResponse response;
+  for (const bool is_active : {false, true}) {
+    for (std::size_t i = 0; i < kGroups; ++i)
+      cache.put(std::to_string(i), {.wanted = {.is_active = is_active}});
+    for (const auto& stream : streams) {
+      ASSERT_TRUE(stream->Read(&response));
+      EXPECT_EQ(response.result(), is_active);
+    }
+  }
+  contexts.front().TryCancel();
+  EXPECT_EQ(streams.front()->Finish().error_code(), grpc::StatusCode::CANCELLED);
+  scaler.stop();
+  EXPECT_TRUE(streams.back()->Finish().ok());
+}
+
 // KEDA would scale in on a number that is too low.
 TEST_F(ScalerTest, SaysThatItDoesNotKnow) {
   say(0, "broker-0 has no leader");
@@ -68,7 +101,7 @@ TEST_F(ScalerTest, SaysThatItDoesNotKnow) {
   const grpc::Status unknown = metrics(response);
   EXPECT_EQ(unknown.error_code(), grpc::StatusCode::UNAVAILABLE);
   EXPECT_EQ(unknown.error_message(), "broker-0 has no leader");
-  cache.put({});
+  cache.erase("billing");
   EXPECT_EQ(metrics(response).error_code(), grpc::StatusCode::NOT_FOUND);
 }
 

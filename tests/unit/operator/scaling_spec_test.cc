@@ -18,16 +18,21 @@ TEST(ScalingSpec, BecomesAScaledObjectThatAsksTheOperator) {
                                      {"startFrom", "latest"},
                                      {"target", {{"name", "billing-app"}}},
                                      {"lagPerReplica", 5},
+                                     {"ratePerReplica", 0.5},
+                                     {"maxWaitSeconds", 9},
                                      {"maxReplicas", 8}}}});
   ASSERT_TRUE(scaling);
   EXPECT_TRUE(scaling->from_latest);
+  EXPECT_EQ(scaling->rate_per_replica, 0.5);
+  EXPECT_EQ(scaling->wait_max_s, 9);
   EXPECT_EQ(scaling->topics, std::vector<std::string>{"orders"});
   const Json object = scaled_object(resource, *scaling, {.address = "op:1"});
   EXPECT_EQ(object["spec"]["scaleTargetRef"],
             (Json{{"apiVersion", "apps/v1"}, {"kind", "Deployment"}, {"name", "billing-app"}}));
   EXPECT_EQ(object["spec"]["maxReplicaCount"], 8);
-  EXPECT_EQ(object["spec"]["triggers"][0]["metadata"],
-            (Json{{"scalerAddress", "op:1"}, {"consumerGroup", "billing"}}));
+  EXPECT_EQ(
+      object["spec"]["triggers"][0]["metadata"],
+      (Json{{"scalerAddress", "op:1"}, {"consumerGroup", "billing"}, {"lagPerReplica", "5"}}));
   EXPECT_FALSE(object["spec"]["triggers"][0].contains("authenticationRef"));
   EXPECT_EQ(object["metadata"]["ownerReferences"][0]["uid"], "u");
 }

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the broker sets' readings of one group into its figures. It keeps one minute of samples,
+// and has no clock of its own.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "base/result.h"
+#include "operator/autoscaling/wanted_replicas.h"
+#include "protocol/summaries.h"
+
+namespace gantry::ops {
+
+struct LoadReading {
+  protocol::GroupLoad load{};
+  std::optional<std::int64_t> term{};  // absent: the leader is too old to report its counters
+  std::int64_t at_us = 0;
+};
+
+class GroupMeter {
+ public:
+  void note(const std::string& set, LoadReading reading);
+  // The set's figures do not count until its next reading.
+  void note_silence(const std::string& set, std::string problem);
+
+  // Call it every few seconds, with all sets. Fails if none that matters has a recent reading.
+  Result<GroupFigures> figures(std::span<const std::string> sets, std::int64_t now_us);
+  bool is_blank() const { return sets_.empty(); }
+  // False if the set's last reading showed none of the group's topics or messages.
+  bool concerns(const std::string& set) const;
+
+ private:
+  struct Interval {
+    std::int64_t end_us = 0, length_us = 0;
+    std::int64_t arrivals = 0, finished = 0;
+    std::int64_t consumers = 0;
+  };
+  struct OnSet {
+    std::optional<LoadReading> latest{};
+    std::optional<LoadReading> base{};  // begins the current interval
+    std::string problem{};
+    std::deque<Interval> intervals{};
+  };
+  static void add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& group,
+                        double& finished, double& per_consumer);
+
+  std::map<std::string, OnSet> sets_;
+  std::int64_t consumers_ = 0;
+  std::optional<std::int64_t> first_us_, served_us_;
+  std::optional<std::int64_t> stalled_since_us_, backlog_since_us_;
+  std::optional<double> observed_rate_;
+};
+
+}  // namespace gantry::ops
