@@ -22,6 +22,7 @@ gantry_library(NAME broker_app
     control/admin/consumer_progress.cc
     control/admin/dead_letter_resend.cc
     control/admin/group_admin.cc
+    control/admin/group_loads.cc
     control/admin/ha_status.cc
     control/admin/move_offsets.cc
     control/admin/queue_contents.cc
@@ -162,7 +163,9 @@ gantry_library(NAME broker_app
     messaging/lag/match_counter.cc
     messaging/lag/match_spans.cc
     messaging/lag/retired_topics.cc
+    messaging/lag/topic_counters.cc
     messaging/lag/trends.cc
+    messaging/lag/waiting_retries.cc
     messaging/lite/light_queue_sweep.cc
     messaging/lite/lite_events.cc
     messaging/lite/lite_expiry.cc

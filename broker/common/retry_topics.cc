@@ -41,4 +41,13 @@ std::string own_pop_retry_topic(const state::Proposals& tables, std::string_view
                                                         : protocol::pop_retry_topic(group, topic);
 }
 
+std::vector<std::string> pop_retry_topics(const state::Proposals& tables, std::string_view group,
+                                          std::string_view topic) {
+  if (protocol::is_retry_topic(topic)) return {};
+  std::vector<std::string> names{protocol::pop_retry_topic_v2(group, topic)};
+  if (!is_pop_retry_name_shared(tables, group, topic))
+    names.push_back(protocol::pop_retry_topic(group, topic));
+  return names;
+}
+
 }  // namespace gantry::broker

@@ -5,6 +5,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "state/proposals.h"
 
@@ -23,5 +24,8 @@ bool is_pop_retry_name_shared(const state::Proposals& tables, std::string_view g
 // could have that name, returns %RETRY%group+topic instead.
 std::string own_pop_retry_topic(const state::Proposals& tables, std::string_view group,
                                 std::string_view topic);
+// Returns the POP retry topics for `topic` that belong to this group alone. They need not exist.
+std::vector<std::string> pop_retry_topics(const state::Proposals& tables, std::string_view group,
+                                          std::string_view topic);
 
 }  // namespace gantry::broker

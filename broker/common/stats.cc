@@ -14,9 +14,35 @@ void BrokerStats::limit(std::size_t bytes) {
   group_budget_.set_bytes_max(bytes / 2);
 }
 
+bool BrokerStats::has_capacity_for_counters() {
+  constexpr std::size_t kBytes = 256, kWatchedBytes = 1024;
+  return group_budget_.admit(groups_.size() * kBytes + watched_.size() * kWatchedBytes, kBytes)
+      .has_value();
+}
+
 GroupTopicStats& BrokerStats::new_group_topic() {
-  constexpr std::size_t kBytes = 256;
-  return group_budget_.admit(groups_.size() * kBytes, kBytes) ? entry(groups_, key_) : uncounted_;
+  return has_capacity_for_counters() ? entry(groups_, key_) : uncounted_;
+}
+
+DeliveryCounts BrokerStats::watch(std::string_view topic, std::string_view group,
+                                  std::int64_t now_us) {
+  constexpr std::size_t kKeyBytesMax = 768;
+  const std::string key = group_topic_key(topic, group);
+  if (!watched_.contains(key) && (key.size() > kKeyBytesMax || !has_capacity_for_counters()))
+    return {};
+  Watched& watched = entry(watched_, key);
+  watched.asked_us = now_us;
+  return watched.deliveries;
+}
+
+DeliveryCounts* BrokerStats::find_watched(std::string_view topic, std::string_view group) {
+  if (watched_.empty()) return nullptr;
+  const auto found = watched_.find(key_.assign(topic).append("@").append(group));
+  return found == watched_.end() ? nullptr : &found->second.deliveries;
+}
+
+void BrokerStats::forget_watched_before(std::int64_t time_us) {
+  std::erase_if(watched_, [&](const auto& entry) { return entry.second.asked_us < time_us; });
 }
 
 bool BrokerStats::has_capacity_for_item() {
@@ -146,19 +172,21 @@ void BrokerStats::sample(std::int64_t now_ms, std::string_view cluster) {
   }
 }
 
-void BrokerStats::count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
-                            std::size_t bytes, std::int64_t spent_ms) {
+GroupTopicStats& BrokerStats::count_get(std::string_view topic, std::string_view group,
+                                        std::uint32_t messages, std::size_t bytes,
+                                        std::int64_t spent_ms) {
   ++get_found;
   get_messages += messages;
   if (!is_system_topic_(topic)) day_.get_now += messages;
   get_bytes += bytes;
   get_entire_time_max_ms = std::max(get_entire_time_max_ms, spent_ms);
-  if (group == protocol::kToolsGroup) return;
+  if (group == protocol::kToolsGroup) return uncounted_;
   GroupTopicStats& entry = group_topic(topic, group);
   ++entry.get_rpcs;
   entry.get_messages += messages;
   entry.get_bytes += bytes;
   entry.get_latency_ms_sum += static_cast<std::uint64_t>(spent_ms);
+  return entry;
 }
 
 }  // namespace gantry::broker

@@ -34,7 +34,16 @@ struct TopicStats {
   mutable std::uint32_t sampled_increase = 0;
 };
 
+// A group's deliveries from one topic, as autoscaling needs them.
+struct DeliveryCounts {
+  std::int64_t messages = 0;
+  std::int64_t repeated = 0;   // the deliveries that a later one has replaced
+  std::uint64_t latest = 0;    // BrokerStats::get_found at the latest delivery; 0 if there was none
+  bool shares_queues = false;  // whether the latest delivery was an unordered pop
+};
+
 struct GroupTopicStats {
+  DeliveryCounts deliveries;
   std::uint64_t get_messages = 0;
   std::uint64_t get_bytes = 0;
   std::uint64_t get_rpcs = 0;
@@ -122,9 +131,14 @@ class BrokerStats {
   const StatsItem& missed() const { return missed_; }
   const StatsItem& transferred() const { return transferred_; }
   // Counts one response to a consumer. `spent_ms` is the time since the request arrived or, with
-  // long polling, since the awaited messages arrived.
-  void count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
-                 std::size_t bytes, std::int64_t spent_ms);
+  // long polling, since the awaited messages arrived. Returns the counters of the topic and group.
+  GroupTopicStats& count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
+                             std::size_t bytes, std::int64_t spent_ms);
+  // Light message queues and their groups are too many to have counters of their own. watch() gives
+  // one pair of them such counters, if memory allows. The other two functions find and drop those.
+  DeliveryCounts watch(std::string_view topic, std::string_view group, std::int64_t now_us);
+  DeliveryCounts* find_watched(std::string_view topic, std::string_view group);
+  void forget_watched_before(std::int64_t time_us);
   struct Day {
     std::uint64_t put_yesterday_morning = 0, put_today_morning = 0, put_now = 0;
     std::uint64_t get_yesterday_morning = 0, get_today_morning = 0, get_now = 0;
@@ -143,6 +157,11 @@ class BrokerStats {
   RpcLatency grpc;
 
  private:
+  struct Watched {
+    DeliveryCounts deliveries;
+    std::int64_t asked_us = 0;
+  };
+
   template <class T>
   static T& entry(StringMap<T>& map, std::string_view key) {
     const auto it = map.find(key);
@@ -156,6 +175,7 @@ class BrokerStats {
   }
   GroupTopicStats& new_group_topic();  // adds an entry for key_ to groups_, if memory allows
   bool has_capacity_for_item();
+  bool has_capacity_for_counters();
 
   memory::MemoryBudget item_budget_{"rates of topics and groups"},
       group_budget_{"counters of groups"};
@@ -167,6 +187,7 @@ class BrokerStats {
   std::int64_t day_number_ = -1;
   StringMap<TopicStats> topics_;
   StringMap<GroupTopicStats> groups_;
+  StringMap<Watched> watched_;
   LastFound<TopicStats> last_topic_;
   std::string key_;
 };

@@ -10,6 +10,7 @@
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 #include "protocol/lite.h"
+#include "protocol/request_headers.h"
 
 namespace gantry::cli {
 namespace {
@@ -73,6 +74,16 @@ struct BrokerLag {
   protocol::LiteLag lag;
 };
 
+// Unlike Broker::lite_group(), leaves out the lite topics that the group does not consume.
+Result<protocol::LiteGroupInfo> ask_lite_lag(client::Broker broker, const LagOptions& options) {
+  const protocol::LiteGroupHeader header{
+      .group = options.group, .lite = {}, .count_max = options.top};
+  const auto response = broker.ask(
+      make_request(protocol::RequestCode::kGetLiteGroupInfo, header).with("gantryLag", "true"));
+  if (!response) return std::unexpected(response.error());
+  return protocol::LiteGroupInfo::from_json(response->body);
+}
+
 Outcome show_lite_lag(Context& context, const LagOptions& options) {
   const auto masters = context.masters();
   if (!masters) return std::unexpected(masters.error());
@@ -80,7 +91,7 @@ Outcome show_lite_lag(Context& context, const LagOptions& options) {
   std::string topic;
   std::vector<BrokerLag> most;
   for (const BrokerNode& node : *masters) {
-    auto info = context.broker(node.address).lite_group(options.group, options.top);
+    auto info = ask_lite_lag(context.broker(node.address), options);
     // Only the sets of the group's topic need to have the group.
     if (!info && info.error().code == ErrorCode::kNotFound &&
         (!topic.empty() || &node != &masters->back()))

@@ -129,12 +129,13 @@ std::optional<QueueOffset> OffsetManager::query_pull_offset(std::string_view gro
 
 void OffsetManager::commit_pull_offset(std::string_view group, std::string_view topic,
                                        std::int32_t queue_id, QueueOffset offset) {
-  if (protocol::has_light_prefix(topic)) return;  // any such name can be pulled
+  // Any such name can be pulled, so only queues in which the group has an offset get an entry.
+  if (protocol::has_light_prefix(topic) && !query(group, topic, queue_id)) return;
   if (QueueOffset* known = pull_offsets_.find(group, topic, queue_id)) {
     *known = offset;
   } else if (pull_pressure_limit_.has_capacity(memory_budget_.bytes_max(),
                                                pull_offsets_.load().bytes)) {
-    pull_offsets_.at(group, topic, queue_id) = offset;  // optional: only tools read it
+    pull_offsets_.at(group, topic, queue_id) = offset;  // optional: lag only gets less detailed
   }
 }
 

@@ -2,10 +2,14 @@
 """Consumer lag is what a group still has to consume, and all its sources agree."""
 
 import json
+import re
 
 from dedup_tests import batch
 from grpc_tests import start
 from harness.broker import pull_ext, send_ext
+from harness.group import Group
+from harness.namesrv import NameServer
+from harness.queue_kinds import Queue, Stage
 from harness.runner import test
 from harness.tool import gantry
 from harness.wait import until
@@ -36,6 +40,23 @@ def subscribe(client, group, expression, **more):
 
 def commit(client, group, offset, topic="T"):
     succeed(client, 15, {"consumerGroup": group, "topic": topic, "queueId": 0, "commitOffset": offset})
+
+
+def send_back(client, group, record, level):
+    succeed(client, 36, {"group": group, "offset": record["physicalOffset"], "delayLevel": level})
+
+
+def postpone(client, group, popped, offset, ms, topic="T"):
+    receipt = f"0 {popped.ext['popTime']} 600000 0 0 broker-a 0 {offset}"
+    fields = {"consumerGroup": group, "topic": topic, "queueId": 0, "offset": offset, "extraInfo": receipt, "invisibleTime": ms}
+    succeed(client, 200053, fields)
+
+
+def waiting_retries(broker):
+    """By group and topic."""
+    lines = [line for line in broker.request("GET", "/metrics")[1].splitlines() if line.startswith("gantry_consumer_retry_waiting")]
+    labels = [(dict(re.findall(r'(\w+)="([^"]*)"', line)), float(line.split()[-1])) for line in lines]
+    return {(one["consumer_group"], one["topic"]): value for one, value in labels}
 
 
 def series(broker, group, name="rocketmq_consumer_lag_messages", path="/metrics"):
@@ -172,13 +193,32 @@ def lites(context):
             agree(names, broker, "agents", end)
         who = {"clientId": "c@1", "group": "agents", "topic": "T", "liteTopicSet": ["chat0"], "version": 0}
         succeed(client, 200071, {}, json.dumps({"subscriptionSet": [{"action": "PARTIAL_ADD", **who}]}).encode())
+        agree(names, broker, "agents", 1)
         of = {"consumerGroup": "agents", "topic": "T"}
         taken = succeed(client, 200070, {**of, "clientId": "c@1", "maxMsgNum": 1, "invisibleTime": 60_000, "pollTime": 10_000,
                                          "bornTime": send_ext("T", 0)["g"]})
+        until("a message in flight", lambda: series(broker, "agents", "rocketmq_consumer_inflight_messages") == 1)
         offset = remoting.decode_records(taken.body)[0]["properties"]["INNER_MULTI_QUEUE_OFFSET"]
         succeed(client, 200051, {**of, "liteTopic": "chat0", "queueId": 0, "offset": offset,
                                  "extraInfo": f"0 {taken.ext['popTime']} 60000 999 0 broker-a 0 {offset}"})
-        agree(names, broker, "agents", 2499)
+        agree(names, broker, "agents", 0)
+        for lite in ("chat0", "chat0", "chat1"):
+            succeed(client, 310, send_ext("T", 0, remoting.properties_text({"__LITE_TOPIC": lite})), b"x")
+
+        def for_scaling(**more):
+            fields = {"forScaling": "true", "groups": "agents", "topics": "T", "groupTopics": "0", **more}
+            load, = json.loads(succeed(client, 290007, fields).body)["loads"]
+            return load["lag"], load["liteTopics"]
+
+        agree(names, broker, "agents", 2)
+        assert broker.request("GET", "/v1/lag")[1] == {"messages": 2}
+        assert json.loads(gantry(names.address, "--json", "lite", "lag", "agents").stdout)["lag"] == 2
+        assert (for_scaling(), for_scaling(ignoreFilters="true")) == ((2, 1), (2502, 2500))
+        assert json.loads(succeed(client, 200078, {"group": "agents"}).body)["totalLagCount"] == 2502, "a drain waits for all"
+        assert series(broker, "agents", "rocketmq_group_diff", "/metrics/exporter") == 2502
+        succeed(client, 200071, {}, json.dumps({"subscriptionSet": [{"action": "COMPLETE_REMOVE", **who}]}).encode())
+        assert for_scaling() == (2502, 2500), "the next consumer may subscribe to any"
+        agree(names, broker, "agents", 2)
 
 
 @test("lag.every-member-counts-offloaded-messages")
@@ -227,3 +267,130 @@ def disagree(context):
         succeed(second, 34, {}, heartbeat_body("c@2", "mixed", ["Other"]))
         for group in ("canary", "tagged", "untagged", "popping", "mixed"):
             agree(names, broker, group, 10)
+
+
+@test("lag.follows-a-filter-that-changed-just-before-the-stop")
+def changed_filter(context):
+    names, broker = with_names(context)
+    with broker.connect() as client, broker.connect() as crashing:
+        for group, consumer in (("left", client), ("crashed", crashing)):
+            subscribe(consumer, group, "z")
+            subscribe(consumer, group, "z || r", version=2)
+            commit(client, group, 0)
+        succeed(client, 35, {"clientID": "c@1", "consumerGroup": "left"})
+    with broker.connect() as client:
+        until("the consumer to be gone", lambda: client.call(203, {"consumerGroup": "crashed"}).code != 0)
+        produce(client, 30, every=10)
+    for group in ("left", "crashed"):
+        agree(names, broker, group, 3)
+    broker.stop()
+    start(broker)
+    assert [series(broker, group) for group in ("left", "crashed")] == [3, 3]
+
+
+@test("lag.of-a-light-message-queue-with-several-topics")
+def light(context):
+    names, broker = with_names(context, "enableLmq=true", "enableMultiDispatch=true", "messageDelayLevel=1h")
+    with broker.connect() as client:
+        for topic in ("U", "V"):
+            broker.create_topic(topic, 1)
+        for topic in "TUV" * 4:
+            succeed(client, 310, send_ext(topic, 0, remoting.properties_text({"INNER_MULTI_DISPATCH": "%LMQ%door"})), b"x")
+        pulled = succeed(client, 11, {**pull_ext("%LMQ%door", 0, 0, count=1), "consumerGroup": "g"})
+        commit(client, "g", 1, "%LMQ%door")
+        send_back(client, "g", remoting.decode_records(pulled.body)[0], level=1)
+        until("only the lag in the queue", lambda: series(broker, "g") == 11)
+        until("the retry", lambda: waiting_retries(broker).get(("g", "T")) == 1)
+        gantry(names.address, "topic", "purge", "U", "--yes")
+        until("the lag without the purged topic", lambda: series(broker, "g") == 7)
+        succeed(client, 215, {"topic": "V"})
+        until("the lag without the deleted topic", lambda: series(broker, "g") == 3)
+
+
+@test("lag.of-every-kind-of-queue-after-a-purge-and-retention")
+def removed(context):
+    stage = Stage(context, "fileReservedTime=0")
+    queues = [Queue(stage, kind, "remoting") for kind in ("topic", "retry topic", "static topic", "lite topic", "light message queue")]
+    for queue in queues:
+        queue.send("consumed")
+        assert queue.pop() == ["consumed"]
+        if queue.is_light:  # it loses its offsets with its last message, so only the subscription names it
+            stage.root.must(34, json.loads(heartbeat_body("c@1", queue.group, [queue.name])))
+
+    def all_show(lag):
+        for queue in queues:
+            until(f"a lag of {lag} in the {queue.kind}", lambda q=queue: series(stage.broker, q.group) == lag)
+
+    def purge():
+        for queue in queues:
+            stage.tool("topic", "purge", queue.topic, "--yes")
+
+    for remove in (purge, stage.trim):
+        for queue in queues:
+            queue.send("a", "b", "c")
+        all_show(3)
+        remove()
+        all_show(0)
+
+
+@test("lag.waiting-retries-have-their-own-figure-also-after-a-failover-and-a-restart")
+def retries(context):
+    names = NameServer(context)
+    group = Group(context, f"namesrvAddr={names.address}", "messageDelayLevel=1s 1h 2h")
+    start(*group.members)
+    leader = group.leader()
+    for topic in "TU":
+        leader.create_topic(topic, 1)
+    until("the route", lambda: names.master("T"))
+    with leader.connect() as client:
+        produce(client, 300)
+        succeed(client, 310, send_ext("U", 0), b"x")
+        succeed(client, 310, send_ext("T", 0, remoting.properties_text({"DELAY": "2"})), b"no retry")
+
+        def fail(topic, offset, level):
+            pulled = succeed(client, 11, {**pull_ext(topic, 0, offset, count=1), "consumerGroup": "push"})
+            send_back(client, "push", remoting.decode_records(pulled.body)[0], level)
+
+        fail("U", 0, 2)
+        until("the first retry", lambda: waiting_retries(leader) == {("push", "U"): 1})
+        for offset in range(300):
+            fail("T", offset, 1 if offset < 10 else 2 + offset % 2)
+        commit(client, "push", 300)
+        commit(client, "push", 1, "U")
+        popped = pop(client, "pop", "T", maxMsgNums="5")
+        for offset, ms in ((0, 600_000), (1, 600_000), (2, 1)):
+            postpone(client, "pop", popped, offset, ms)
+    rpc = Client(leader.grpc)
+    rpc.introduce("T", "rpc")
+    ok(rpc.hide("rpc", rpc.take("T", "rpc", 3, count=3, invisible=600)[0], 600))
+    expected = {("push", "T"): 290, ("push", "U"): 1, ("pop", "T"): 2, ("rpc", "T"): 1}
+    until("the retries that are not due", lambda: waiting_retries(leader) == expected)
+    assert series(leader, "push") == 10, "only due retries are lag"
+    assert [waiting_retries(follower) for follower in group.followers(leader)] == [{}, {}]
+
+    def check_new_leader():
+        successor = group.leader()
+        assert until("the figure", lambda: found if len(found := waiting_retries(successor)) == len(expected) else None) == expected
+
+    leader.kill()
+    check_new_leader()
+    for member in group.alive():
+        member.stop()
+    group.start()
+    check_new_leader()
+
+
+@test("lag.waiting-retries-outlive-their-log-file")
+def relocated_retries(context):
+    stage = Stage(context, "fileReservedTime=0", "messageDelayLevel=1h")
+    queue = Queue(stage, "topic", "remoting")
+    queue.send("fails")
+    record, = remoting.decode_records(queue.ask(11).body)
+    stage.root.must(36, group=queue.group, offset=record["physicalOffset"], delayLevel=1)
+    expected = {(queue.group, queue.topic): 1}
+    until("the retry", lambda: waiting_retries(stage.broker) == expected)
+    stage.trim()
+    assert waiting_retries(stage.broker) == expected
+    stage.broker.stop()
+    stage.broker.start()
+    assert until("the figure", lambda: waiting_retries(stage.broker)) == expected

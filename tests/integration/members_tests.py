@@ -474,6 +474,9 @@ def documented(context):
     group = Group(context)
     group.start()
     limit(group.leader(), "topic", "*", sendRate=100)  # some metrics exist per quota
+    with group.leader().connect() as client:  # and some per group and topic
+        assert client.call(200, {}, b'{"groupName":"g"}').code == 0
+        assert client.call(15, {"consumerGroup": "g", "topic": "BenchmarkTest", "queueId": "0", "commitOffset": "0"}).code == 0
     shown = set()
     for member in group.members:
         status, text, _ = member.request("GET", "/metrics")

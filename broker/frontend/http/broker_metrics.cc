@@ -231,6 +231,18 @@ void collect_deliveries(const ScrapeStep& step, const GroupTopicStats& stats,
   }
 }
 
+void collect_waiting_retries(const ScrapeStep& step, const std::string& group,
+                             const std::string& topic) {
+  static constexpr MetricSpec kWaiting{
+      .name = "gantry_consumer_retry_waiting_messages",
+      .help = "Messages that wait for their next delivery attempt, by their original topic"};
+  if (!has_lag(step.sources, group)) return;
+  const auto waiting =
+      step.sources.context.messaging.lag.waiting_retries(step.lookup, group, topic);
+  if (!waiting || (*waiting == 0 && state::is_retry_topic(topic))) return;
+  step.sink.sample(kWaiting, {{"topic", topic}, {"consumer_group", group}}, number(*waiting));
+}
+
 void collect_group_topic(const ScrapeStep& step, const std::string& group,
                          const std::string& topic) {
   const HandlerContext& context = step.sources.context;
@@ -241,7 +253,9 @@ void collect_group_topic(const ScrapeStep& step, const std::string& group,
   if (const GroupTopicStats* stats = context.stats.find_group_topic(topic, group)) {
     collect_deliveries(step, *stats, labels);
   }
-  if (!has_lag(step.sources, group) || context.messaging.lag.has_left(group, topic)) return;
+  collect_waiting_retries(step, group, topic);
+  if (!has_lag_in(step.sources, group, topic) || context.messaging.lag.has_left(group, topic))
+    return;
   const std::vector<QueueLag> queues = context.messaging.lag.lag(step.lookup, group, topic);
   if (queues.empty()) return;
   const ConsumerLag lag = consumer_lag(step, topic, queues);

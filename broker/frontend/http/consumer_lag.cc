@@ -14,6 +14,10 @@ bool has_lag(const MetricSources& sources, const std::string& group) {
          sources.context.storage.state().groups().find(group) != nullptr;
 }
 
+bool has_lag_in(const MetricSources& sources, const std::string& group, const std::string& topic) {
+  return has_lag(sources, group) && sources.context.messaging.lag.consumes(group, topic);
+}
+
 std::int64_t messages_behind(std::span<const QueueLag> queues) {
   std::int64_t behind = 0;
   for (const QueueLag& queue : queues) behind += queue.messages();

@@ -23,6 +23,9 @@ struct ConsumerLag {
 
 // Whether the group exists and stores its offsets on the broker. Broadcasting groups do not.
 bool has_lag(const MetricSources& sources, const std::string& group);
+// Whether the group also consumes the topic. Its counters alone do not say so: a message that is
+// sent back from a light message queue counts under its own topic.
+bool has_lag_in(const MetricSources& sources, const std::string& group, const std::string& topic);
 
 // Counts the unacknowledged messages. Unlike consumer_lag(), it does not read the CommitLog.
 std::int64_t messages_behind(std::span<const QueueLag> queues);

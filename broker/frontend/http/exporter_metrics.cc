@@ -185,7 +185,7 @@ void export_group_topic(const ScrapeStep& step, const std::string& group,
   const Labels labels = with_broker(step, {{"topic", topic}, {"group", group}});
   const bool retry = state::is_retry_topic(topic);
   if (!retry) export_deliveries(step, group, topic, labels);
-  if (!has_lag(sources, group)) return;
+  if (!has_lag_in(sources, group, topic)) return;
   const std::vector<QueueLag> queues = sources.context.messaging.lag.unfiltered_lag(group, topic);
   if (queues.empty()) return;
   const ConsumerLag lag = consumer_lag(step, topic, queues);

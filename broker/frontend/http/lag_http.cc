@@ -23,7 +23,7 @@ void nothing(const ScrapeStep&, const std::string&) {}
 void count(const ScrapeStep& step, const std::string& group, const std::string& topic) {
   if (state::is_system_group(group) || state::is_dlq_topic(topic)) return;
   LagService& lags = step.sources.context.messaging.lag;
-  if (!has_lag(step.sources, group) || lags.has_left(group, topic)) return;
+  if (!has_lag_in(step.sources, group, topic) || lags.has_left(group, topic)) return;
   const std::int64_t behind = messages_behind(lags.lag(step.lookup, group, topic));
   if (behind > 0) step.sink.sample(kBehind, {}, static_cast<double>(behind));
 }

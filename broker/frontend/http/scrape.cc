@@ -11,6 +11,7 @@
 #include "broker/common/stats.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/lag/lag_service.h"
+#include "protocol/lite.h"
 
 namespace gantry::broker {
 namespace {
@@ -18,16 +19,21 @@ namespace {
 // Once a scrape has run for this long, it no longer waits for exact consumer lag values.
 constexpr std::chrono::microseconds kDeferralTime = std::chrono::seconds(1);
 
-// Returns `counted` plus the topics in which the group has offsets or can have lag.
-std::vector<std::string> topics_of(const MetricSources& sources, const std::string& group,
+// Returns `counted` plus the topics in which the group has offsets, can have lag or awaits retries.
+// Lite topics are left out, because they count under their parent topic.
+std::vector<std::string> topics_of(const ScrapeStep& step, const std::string& group,
                                    std::vector<std::string> counted) {
-  std::set<std::string> topics(std::move_iterator(counted.begin()),
-                               std::move_iterator(counted.end()));
-  for (std::string& topic : sources.context.storage.offsets().topics_of(group)) {
-    topics.insert(std::move(topic));
-  }
-  for (std::string& topic : sources.context.messaging.lag.topics_of(group))
-    topics.insert(std::move(topic));
+  const HandlerContext& context = step.sources.context;
+  std::set<std::string> topics;
+  const auto add = [&topics](std::vector<std::string> more) {
+    for (std::string& topic : more) {
+      if (!protocol::is_lite_queue(topic)) topics.insert(std::move(topic));
+    }
+  };
+  add(std::move(counted));
+  add(context.storage.offsets().topics_of(group));
+  add(context.messaging.lag.topics_of(group));
+  add(context.messaging.lag.topics_with_retries(step.lookup, group));
   return {topics.begin(), topics.end()};
 }
 
@@ -184,7 +190,7 @@ void Scrape::collect(const MetricSet& set, const ScrapeStep& step, std::vector<G
                          step.waited_us};
     if (!std::exchange(group.begun, true)) {
       set.group(own, group.name);
-      group.topics = topics_of(step.sources, group.name, std::move(group.topics));
+      group.topics = topics_of(step, group.name, std::move(group.topics));
       budget.spend();
     }
     auto topic = group.topics.begin();

@@ -8,6 +8,7 @@
 
 #include "broker/control/admin/consumer_progress.h"
 #include "broker/control/admin/group_admin.h"
+#include "broker/control/admin/group_loads.h"
 #include "broker/control/admin/move_offsets.h"
 #include "broker/control/admin/summaries.h"
 #include "broker/frontend/auth/access_control.h"
@@ -114,6 +115,8 @@ void on_summaries(RemotingContext& context, Exchange& exchange,
                           fmt::format("a request may name at most {0} topics and {0} groups",
                                       protocol::SummariesHeader::kNamesMax));
   }
+  if (header.for_scaling)
+    return exchange.reply(json_or_refusal(group_loads(context, header, topics, groups)));
   using Names = std::vector<std::string>;
   answer_from_log(
       context, exchange,

@@ -161,9 +161,13 @@ void on_group_info(RemotingContext& context, Exchange& exchange,
     return exchange.reply(json_or_refusal(lite_group_info(context, header.group, header.lite)));
   }
   const auto max = static_cast<std::size_t>(std::clamp(header.count_max, 0, kListedMax));
-  context.messaging.lite_lags.count(header.group, max, [late = exchange.late()](const auto& info) {
-    late.reply(json_or_refusal(info));
-  });
+  // The drain of a broker set relies on the default, which leaves no lite topic out.
+  const LiteScope scope =
+      exchange.request().ext.get("gantryLag") == "true" ? LiteScope::kOwn : LiteScope::kAll;
+  context.messaging.lite_lags.count(
+      header.group, scope, max, [late = exchange.late()](const auto& counted) {
+        late.reply(counted ? body_response(counted->info.to_json()) : response_of(counted.error()));
+      });
 }
 
 // Searches a client's lite topics for messages again, and wakes its long polls. Without a client

@@ -440,6 +440,7 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   bytes_ -= footprint(name, channel->second);
   it->second.channels.erase(channel);
   if (it->second.channels.empty()) {
+    if (context_.storage.leading()) replicator().flush(name, it->second);
     erase_subscriptions(it->second, [](const Subscription&) { return true; });
     consumers_.erase(it);
     return;

@@ -108,6 +108,11 @@ void SubscriptionReplicator::note(const std::string& name, const ConsumerGroup& 
   if (may_write() && is_due(pace)) write(name, online, pace);
 }
 
+void SubscriptionReplicator::flush(const std::string& name, const ConsumerGroup& online) {
+  const auto pace = groups_.find(name);
+  if (pace != groups_.end() && pace->second.waits && may_write()) write(name, online, pace->second);
+}
+
 void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup& online,
                                    Pace& pace) {
   const Heard heard = std::exchange(pace.heard, Heard::kPart);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replicates the subscriptions that heartbeats report. The leader writes each group at most once
-// per kIntervalMs. Also decides whether a subscription is recent enough to filter a pull.
-// Log shard only.
+// per kIntervalMs, and when its last consumer leaves. Also decides whether a subscription is recent
+// enough to filter a pull. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -46,6 +46,8 @@ class SubscriptionReplicator {
 
   // Replicates changes to an online group's subscriptions, now or in a later write_due().
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
+  // Replicates the group's postponed changes at once. Call it before the group goes offline.
+  void flush(const std::string& name, const ConsumerGroup& online);
   // Replicates the subscription changes that were postponed. Call it periodically. The
   // subscriptions of an offline group stay as they are.
   template <class Find>  // `find` maps a group name to its ConsumerGroup*, or null if offline

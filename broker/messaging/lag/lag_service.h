@@ -18,6 +18,8 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lag/match_counter.h"
+#include "broker/messaging/lag/topic_counters.h"
+#include "broker/messaging/lag/waiting_retries.h"
 #include "broker/messaging/lite/lite_lags.h"
 #include "broker/messaging/offset/consumer_offsets.h"
 
@@ -32,6 +34,14 @@ struct QueueLag {
   std::int64_t messages() const { return inflight + ready; }
 };
 
+// A group's work in one topic, for autoscaling.
+struct TopicLoad {
+  std::int64_t inflight = 0, ready = 0;
+  TopicCounters counters{};  // from the same moment as the lag
+  std::int32_t queues = 0;
+  std::optional<std::int64_t> lite_topics{};  // those with lag, if the group consumes lite topics
+};
+
 class LagService {
  public:
   LagService(MessagingContext& context, const ClientManager& clients,
@@ -41,14 +51,26 @@ class LagService {
   bool broadcasts(std::string_view group) const;
   // Whether the group is online but does not subscribe to the topic. Always false for retry topics.
   bool has_left(std::string_view group, std::string_view topic) const;
+  // Whether the group has subscribed to the topic, read it or has an offset in it.
+  bool consumes(std::string_view group, std::string_view topic) const;
   // The existing topics in which the group can have lag, sorted.
   std::vector<std::string> topics_of(const std::string& group) const;
 
   // Returns the lag by queue id; empty if the topic does not exist. Lag in lite topics counts
   // toward queue 0. The result is valid only if lookup.complete() is true.
   std::vector<QueueLag> lag(LogLookup& lookup, const std::string& group, const std::string& topic);
-  // Like lag(), but ignores the group's filter.
-  std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic) const;
+  // Like lag(), but ignores the group's filter and lite subscriptions, and never waits.
+  std::vector<QueueLag> unfiltered_lag(const std::string& group, const std::string& topic);
+  // Never waits, and leaves out messages that a count which has just begun has yet to examine. A
+  // retired topic has only its counters.
+  TopicLoad load(const std::string& group, const std::string& topic, bool ignores_filters);
+
+  // The group's messages from `topic` that wait for a retry. Returns nullopt on a follower, and
+  // while a new leader is counting them.
+  std::optional<std::int64_t> waiting_retries(LogLookup& lookup, std::string_view group,
+                                              std::string_view topic);
+  // The topics from which the group has sent back messages that still wait.
+  std::vector<std::string> topics_with_retries(LogLookup& lookup, std::string_view group);
 
   // Returns the group's stored offset or, failing that, the offset at which the group would start.
   QueueOffset first_unconsumed(const state::QueueKey& of, const QueueBounds& queue) const;
@@ -58,14 +80,18 @@ class LagService {
 
  private:
   struct LiteCount {
-    std::optional<std::int64_t> messages;
+    LiteTally own{}, all{};
+    TopicCounters counters{};
+    bool is_known = false;
     bool is_running = false;
     std::int64_t next_us = 0;
   };
 
-  QueueLag lag_from(const state::QueueKey& of, QueueOffset from, QueueOffset end,
-                    const MatchCounter::Scan* scan) const;
-  std::optional<std::int64_t> lag_in_lites(LogLookup& lookup, const std::string& group);
+  // Without a `lookup`, the result is that of load().
+  std::vector<QueueLag> filtered_lag(LogLookup* lookup, const std::string& group,
+                                     const std::string& topic, std::int32_t queue_count);
+  const LiteCount& count_lites(const std::string& group, const std::string& topic);
+  bool has_counted_retries(LogLookup& lookup);
   void defer(LogLookup& lookup);
   void resume_deferred();
 
@@ -75,6 +101,7 @@ class LagService {
   LiteLags& lite_lags_;
   GroupFilters filters_;
   MatchCounter matches_;
+  WaitingRetries retries_;
   std::map<std::string, LiteCount> lite_counts_;  // by group
   std::vector<std::function<void()>> deferred_;
   std::unique_ptr<runtime::Timer> resume_timer_;

@@ -63,30 +63,36 @@ MatchCounter::MatchCounter(MessagingContext& context, std::size_t bytes_max)
 MatchCounter::~MatchCounter() { context_.storage.remove_listener(this); }
 
 MatchCounter::TopicScans* MatchCounter::scans_of(const state::QueueKey& of,
-                                                 const FilterText& filter) {
+                                                 const Question& question) {
+  const FilterText& filter = question.filter;
   const std::pair key(of.topic, of.group);
   const auto known = scans_.find(key);
-  if (known != scans_.end() && known->second.text == filter) return &known->second;
+  if (known != scans_.end() && known->second.text == filter &&
+      known->second.removals == question.removals)
+    return &known->second;
   if (bytes_ >= bytes_max_) return nullptr;
-  TopicScans& scans = scans_[key] = {.text = filter, .filter = compile_filter(context_, filter)};
+  TopicScans& scans = scans_[key] = {
+      .text = filter, .removals = question.removals, .filter = compile_filter(context_, filter)};
   bytes_ += filter_bytes(scans.text, scans.filter.get());
   return &scans;
 }
 
-const MatchCounter::Scan* MatchCounter::scan(const state::QueueKey& of, const FilterText& filter,
-                                             QueueOffset from, QueueOffset to) {
-  TopicScans* const scans = scans_of(of, filter);
+const MatchCounter::Scan* MatchCounter::scan(const state::QueueKey& of, const Question& question) {
+  const QueueOffset from = question.from, to = question.to;
+  TopicScans* const scans = scans_of(of, question);
   if (scans == nullptr || scans->filter == nullptr) return nullptr;
   const std::int64_t now_us = scans->asked_us = context_.clock.steady_us();
   if (!scans->queues.contains(of.queue_id)) {
     if (bytes_ >= bytes_max_) return nullptr;
     bytes_ += kScanBytes;
     scans->queues[of.queue_id] =
-        std::make_shared<Scan>(Scan{of.topic, of.queue_id, scans->filter, from, from, to});
+        std::make_shared<Scan>(Scan{of.topic, of.queue_id, scans->filter, from, from, from});
   }
   const std::shared_ptr<Scan>& scan = scans->queues[of.queue_id];
+  if (std::max(from, scan->end) >= scan->goal) scan->behind_since_us = now_us;
   if (from < scan->begin || from > scan->end || to < scan->end ||
-      (to - from <= kShortBacklog && scan->matches.count_from(from).is_estimate)) {
+      (question.recounts && to - from <= kShortBacklog &&
+       scan->matches.count_from(from).is_estimate)) {
     scan->matches = {};
     scan->end = from;
   }
@@ -109,6 +115,10 @@ const MatchCounter::Scan* MatchCounter::scan(const state::QueueKey& of, const Fi
 bool MatchCounter::may_finish_soon(const Scan& scan) const {
   return scan.running_since_us &&
          context_.clock.steady_us() - *scan.running_since_us < kShortScanUs;
+}
+
+bool MatchCounter::is_young(const Scan& scan) const {
+  return scan.running_since_us && context_.clock.steady_us() - scan.behind_since_us < kShortScanUs;
 }
 
 MatchCounter::Step MatchCounter::advance(Scan& scan, FilterBudget& budget) {

@@ -31,6 +31,8 @@ class MatchCounter final : private state::StateMachine::Listener {
     QueueOffset begin, end, goal;
     MatchSpans matches{};
     std::optional<std::int64_t> running_since_us{};  // set while the scan runs in the background
+    std::int64_t behind_since_us =
+        0;  // when the scan last had examined everything it was asked for
     int futile_fetches = 0;
 
     // Counts the messages in [offset, goal) that match the filter. The count for any unscanned part
@@ -38,21 +40,31 @@ class MatchCounter final : private state::StateMachine::Listener {
     MatchSpans::Count count_from(QueueOffset offset) const;
   };
 
+  struct Question {
+    const FilterText& filter;
+    QueueOffset from, to;
+    // Changes whenever messages within the queue may have been removed, which voids the counts.
+    std::int64_t removals = 0;
+    bool recounts = true;  // whether to scan a short backlog again if its count is an estimate
+  };
+
   MatchCounter(MessagingContext& context, std::size_t bytes_max);
   ~MatchCounter() override;
 
   // Starts or continues a scan of [from, to). The result is valid until the next call. It is null
   // if the filter is invalid or the memory budget is exhausted.
-  const Scan* scan(const state::QueueKey& of, const FilterText& filter, QueueOffset from,
-                   QueueOffset to);
+  const Scan* scan(const state::QueueKey& of, const Question& question);
   // Whether `scan` is running in the background and began recently enough to be worth waiting for.
   bool may_finish_soon(const Scan& scan) const;
+  // Like may_finish_soon(), but false for a scan that has stopped short of its goal before.
+  bool is_young(const Scan& scan) const;
   // Drops the scans that nobody has asked for lately.
   void expire();
 
  private:
   struct TopicScans {
     FilterText text;
+    std::int64_t removals = 0;
     std::shared_ptr<const MessageFilter> filter{};  // null if `text` is not a valid filter
     std::map<std::int32_t, std::shared_ptr<Scan>> queues{};
     std::int64_t asked_us = 0;
@@ -62,7 +74,7 @@ class MatchCounter final : private state::StateMachine::Listener {
     std::optional<Missing> missing{};
   };
 
-  TopicScans* scans_of(const state::QueueKey& of, const FilterText& filter);
+  TopicScans* scans_of(const state::QueueKey& of, const Question& question);
   Step advance(Scan& scan, FilterBudget& budget);
   static std::optional<Missing> examine_entries(Scan& scan, const index::ConsumeQueue& queue,
                                                 FilterBudget& budget);

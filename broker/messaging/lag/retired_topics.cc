@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "broker/common/log_lookup.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "logging/log.h"
@@ -28,9 +27,8 @@ bool has_retained_messages(const MessagingContext& context, const protocol::Topi
 bool has_lag_in_lites(const MessagingContext& context, LagService& lag, const std::string& topic) {
   return std::ranges::any_of(context.storage.state().groups().all(), [&](const auto* group) {
     if (lite_topic_of(*group) != topic) return false;
-    LogLookup lookup(context.storage.log(), nullptr, HistoryUse::kNever);
     return std::ranges::any_of(
-        lag.lag(lookup, group->group_name, topic),
+        lag.unfiltered_lag(group->group_name, topic),
         [](const QueueLag& queue) { return !queue.is_estimate && queue.messages() > 0; });
   });
 }

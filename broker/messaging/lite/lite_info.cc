@@ -146,13 +146,6 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
   return info;
 }
 
-std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
-                      protocol::LiteName name, const state::LiteTopic& lite) {
-  const auto committed = context.storage.state().offsets().committed(
-      group, protocol::lite_queue(name.topic, name.lite), 0);
-  return lite.end() - std::max(lite.begin(), committed.value_or(lite.begin()));
-}
-
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite) {
@@ -165,7 +158,9 @@ std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingC
   info.offsets.emplace();
   info.lag = -1;
   if (const auto* const found = context.storage.state().lites().find(info.topic, lite)) {
-    info.lag = lite_lag(context, group, {info.topic, lite}, *found);
+    const auto committed = context.storage.state().offsets().committed(
+        group, protocol::lite_queue(info.topic, lite), 0);
+    info.lag = found->end() - std::max(found->begin(), committed.value_or(found->begin()));
     info.offsets = {found->end().v, found->end().v - info.lag, found->last_ms()};
   }
   return info;

@@ -30,9 +30,6 @@ std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingC
 std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
     const MessagingContext& context, const LiteSubscribing& subscribing, std::string_view topic,
     std::string_view group, std::string_view client, std::size_t max);
-// How many messages of a lite topic the group has not acknowledged.
-std::int64_t lite_lag(const MessagingContext& context, std::string_view group,
-                      protocol::LiteName name, const state::LiteTopic& lite);
 // Returns the group's progress in one lite topic.
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,

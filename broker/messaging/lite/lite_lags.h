@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <expected>
 #include <functional>
@@ -17,10 +18,23 @@
 
 namespace gantry::broker {
 
+// A group's own lite topics are those to which it subscribes or in which it has an offset. If it
+// has neither subscriptions nor offsets, or has lite.sub.wildcard, all are its own.
+enum class LiteScope : std::uint8_t { kOwn, kAll };
+
+struct LiteTally {
+  std::int64_t inflight = 0, ready = 0;
+  std::int64_t lites = 0;  // the lite topics with lag
+};
+
+struct CountedLites {
+  protocol::LiteGroupInfo info;  // covers the scope that was asked for
+  LiteTally own{}, all{};
+};
+
 class LiteLags {
  public:
-  using WhenCounted =
-      std::move_only_function<void(std::expected<protocol::LiteGroupInfo, Refusal>)>;
+  using WhenCounted = std::move_only_function<void(std::expected<CountedLites, Refusal>)>;
 
   // How many lite topics are counted before other work gets a turn; takes under a millisecond.
   static constexpr int kLitesPerPart = 2000;
@@ -30,12 +44,14 @@ class LiteLags {
 
   // Computes the group's lag, and lists the `listed_max` lite topics with the largest lag. `done`
   // runs at once if there are at most kLitesPerPart lite topics.
-  void count(std::string_view group, std::size_t listed_max, WhenCounted done);
+  void count(std::string_view group, LiteScope scope, std::size_t listed_max, WhenCounted done);
 
  private:
   struct Count {
     // The result so far. `info.most` is a min-heap of the lite topics with the largest lags.
-    protocol::LiteGroupInfo info;
+    CountedLites result;
+    LiteScope scope;
+    bool owns_all;
     std::size_t listed_max;
     WhenCounted done;
     std::string last_lite{};

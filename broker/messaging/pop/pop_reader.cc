@@ -10,6 +10,7 @@
 #include "base/rare_branch.h"
 #include "base/saturating.h"
 #include "broker/common/memory_budgets.h"
+#include "broker/common/pop_time.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/queue/named_queue.h"
@@ -201,6 +202,7 @@ PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilte
   batch.popped_ms = context_.clock.wall_ms();
   batch.term = queues_.term();
   request.lite_consumer.empty() ? read_topic(pass) : read_lites(pass);
+  batch.popped_ms = pop_time_of_take(batch.popped_ms);
   batch.is_cut_short = pass.full() || pass.missed || pass.budget.is_spent();
   if (pass.has_skipped_cold && batch.messages == 0 && !pass.missed && !pass.outcome.more) {
     batch.is_cold = pass.outcome.has_only_cold = true;

@@ -9,10 +9,12 @@
 
 #include "base/rare_branch.h"
 #include "base/saturating.h"
+#include "broker/common/pop_time.h"
 #include "broker/common/stats.h"
+#include "broker/messaging/lag/topic_counters.h"
 #include "broker/messaging/pop/pop_history.h"
-#include "broker/messaging/queue/light_queues.h"
 #include "protocol/group_topics.h"
+#include "protocol/light_queue.h"
 #include "protocol/lite.h"
 #include "protocol/properties.h"
 
@@ -65,6 +67,16 @@ std::optional<std::string> first_forbidden(const PopBatch& batch, const MessageC
     rest.remove_prefix(record.total_size);
   }
   return std::nullopt;
+}
+
+std::uint32_t count_popped_again(const PopBatch& batch) {
+  std::uint32_t count = 0;
+  for (const PoppedQueue& queue : batch.queues) {
+    if (queue.take.again.empty()) continue;
+    for (const PoppedMessage& message : queue.messages)
+      count += std::ranges::binary_search(queue.take.again, message.offset) ? 1U : 0U;
+  }
+  return count;
 }
 
 void drop_queues_without_messages(PopBatch& batch) {
@@ -395,9 +407,13 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     pop.done({.code = ResponseCode::kSuccess, .batch = &batch});
     return;
   }
-  context_.stats.count_get(
-      statistics_name(context_, pop.request.topic), statistics_name(context_, pop.request.group),
-      batch.messages, batch.records.size(), (context_.clock.steady_us() - pop.arrived_us) / 1000);
+  count_delivery(context_, {.topic = pop.request.topic,
+                            .group = pop.request.group,
+                            .messages = batch.messages,
+                            .bytes = batch.records.size(),
+                            .arrived_us = pop.arrived_us,
+                            .popped_again = count_popped_again(batch),
+                            .shares_queues = !pop.request.in_order});
   const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
   const bool got =
       pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
@@ -495,7 +511,8 @@ void PopService::change_invisible_time(const state::QueueKey& of,
   }
   const state::PopHide change{
       .delivery = delivery,
-      .popped_ms = std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1)),
+      .popped_ms = pop_time_of_change(
+          std::max(context_.clock.wall_ms(), saturating_add(delivery.popped_ms, 1))),
       .visible_ms = context_.storage.store_time().passed_ms() + invisible_ms,
       .suspend = suspend};
   log_.add({{of, change}}, lifetime_.guard([this, of, popped_ms = change.popped_ms,

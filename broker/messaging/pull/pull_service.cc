@@ -6,7 +6,7 @@
 #include "base/rare_branch.h"
 #include "base/saturating.h"
 #include "broker/common/stats.h"
-#include "broker/messaging/queue/light_queues.h"
+#include "broker/messaging/lag/topic_counters.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/group_topics.h"
 #include "protocol/queue_names.h"
@@ -59,6 +59,20 @@ void read_ahead_of(MessagingContext& context, const HeldPull& pull, const PullRe
     context.history.read_ahead(request.topic, request.queue_id, result.next_begin,
                                pull.filter.tag_bits(), window);
   }
+}
+
+// After a rebalance, a queue's new consumer pulls again what the previous one had not finished.
+// With a filter, this pull's share of matches stands for all of those messages.
+void note_rewind(MessagingContext& context, const PullRequest& request, const PullResult& result) {
+  const state::OffsetManager& offsets = context.storage.offsets();
+  const auto pulled = offsets.query_pull_offset(request.group, request.topic, request.queue_id);
+  if (!pulled || *pulled <= request.offset || result.next_begin <= request.offset) return;
+  const auto committed = offsets.query(request.group, request.topic, request.queue_id);
+  const std::int64_t rewound =
+      *pulled - std::max(request.offset, committed.value_or(request.offset));
+  if (rewound <= 0) return;
+  count_rewound(context, request.topic, request.group,
+                rewound * result.messages / (result.next_begin - request.offset));
 }
 
 }  // namespace
@@ -289,7 +303,7 @@ void PullService::defer_copy(HeldPull pull, PullResult result) {
   if (!history_needs_records && records->ranges.bytes() <= kSmallPullResponseBytes &&
       pull.request.accepts_uncopied &&
       !stale_offsets_.is_guarded({pull.request.group, pull.request.topic, pull.request.queue_id})) {
-    note_pulled(pull.request, result.next_begin);
+    note_pulled(pull, result);
     DeferredCopies::Pull& kept = copies_.write_later({std::move(pull), std::move(result), records});
     UncopiedRecords uncopied(records);
     return respond(kept.held, kept.result, ResponseCode::kSuccess, &uncopied);
@@ -320,8 +334,12 @@ void PullService::retry_on_shard(HeldPull pull) {
   execute(std::move(pull), Pass::kWoken);
 }
 
-void PullService::note_pulled(const PullRequest& request, QueueOffset next) {
+void PullService::note_pulled(const HeldPull& pull, const PullResult& result) {
+  const PullRequest& request = pull.request;
+  const QueueOffset next = result.next_begin;
   if (request.group != protocol::kToolsGroup) {
+    // After a failed copy, the earlier attempt has moved the pull offset but delivered nothing.
+    if (result.messages > 0 && !pull.has_failed_copy) note_rewind(context_, request, result);
     context_.storage.offsets().commit_pull_offset(request.group, request.topic, request.queue_id,
                                                   next);
   }
@@ -339,7 +357,7 @@ void PullService::complete(HeldPull pull, PullResult& result, ResponseCode code,
     }
     return;
   }
-  note_pulled(pull.request, result.next_begin);
+  note_pulled(pull, result);
   count_response(pull, result.messages, result.records.size());
   if (allowance != nullptr)
     quotas_.reads.charge(*allowance, result.messages, result.records, result.lagging);
@@ -413,14 +431,15 @@ std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResul
 }
 
 void PullService::count_response(const HeldPull& pull, std::uint32_t messages, std::size_t bytes) {
-  BrokerStats& stats = context_.stats;
   if (messages == 0) {
-    ++stats.get_miss;
+    ++context_.stats.get_miss;
     return;
   }
-  stats.count_get(statistics_name(context_, pull.request.topic),
-                  statistics_name(context_, pull.request.group), messages, bytes,
-                  (context_.clock.steady_us() - pull.arrived_us) / 1000);
+  count_delivery(context_, {.topic = pull.request.topic,
+                            .group = pull.request.group,
+                            .messages = messages,
+                            .bytes = bytes,
+                            .arrived_us = pull.arrived_us});
 }
 
 void PullService::respond(HeldPull& pull, const PullResult& result, ResponseCode code,

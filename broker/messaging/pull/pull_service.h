@@ -53,7 +53,7 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   // Lets a socket thread copy the records of `result`.
   void defer_copy(HeldPull pull, PullResult result);
   void retry_on_shard(HeldPull pull);
-  void note_pulled(const PullRequest& request, QueueOffset next);
+  void note_pulled(const HeldPull& pull, const PullResult& result);
   // Counts the pull and responds, unless it has to wait for buffer space.
   void complete(HeldPull pull, PullResult& result, protocol::ResponseCode code,
                 const ReadQuota::Allowance* allowance);

@@ -63,6 +63,7 @@ SLOW = ("trends.*", "standby.*", "standby-commands.*", "standby-operator.*", "ti
         "placement.the-last-*", "autoscaling.consumers-*", "autoscaling.goes-*",
         "step-down.*", "departed.lite-*", "departed.pulls-*", "departed.grpc-receives-through-a-follower",
         "frames.the-largest-*", "frames.many-*", "forks.consumers-that-commit-*",
+        "lag.waiting-retries-have-*", "loads.only-the-leader-*",
         "name-conflict.*-a-lost-host", "name-conflict.*-a-failover")
 PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)
 

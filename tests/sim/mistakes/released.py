@@ -63,7 +63,7 @@ MISTAKES = [
     Mistake(
         "a broadcasting group shows lag",
         "broker/messaging/lag/lag_service.cc",
-        "if («broadcasts(group)») return queues;",
+        "if («broadcasts(group)»)",
         "false",
     ),
     Mistake(
