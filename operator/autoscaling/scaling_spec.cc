@@ -84,6 +84,8 @@ Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
             {"minReplicaCount", scaling.replicas_min},
             {"maxReplicaCount", scaling.replicas_max},
             {"cooldownPeriod", scaling.idle_s},
+            // KEDA notes activity only when it polls, and counts the idle time from then.
+            {"pollingInterval", std::clamp<std::int64_t>(scaling.idle_s / 3, 1, 30)},
             {"triggers", Json::array({std::move(trigger)})}}}};
 }
 

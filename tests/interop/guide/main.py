@@ -71,7 +71,8 @@ def main():
     options = parser.parse_args()
     failed = False
     for page in sorted((ROOT / "docs/guide").glob("*.md")):
-        if page.stem == "README" or not re.search(options.only, f"{options.name}/{page.stem}"):
+        # tests/e2e follows the page on autoscaling, which needs Kubernetes.
+        if page.stem in ("README", "autoscaling") or not re.search(options.only, f"{options.name}/{page.stem}"):
             continue
         began = time.monotonic()
         status, reason = "PASS", ""

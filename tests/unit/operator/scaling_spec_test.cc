@@ -30,6 +30,8 @@ TEST(ScalingSpec, BecomesAScaledObjectThatAsksTheOperator) {
   EXPECT_EQ(object["spec"]["scaleTargetRef"],
             (Json{{"apiVersion", "apps/v1"}, {"kind", "Deployment"}, {"name", "billing-app"}}));
   EXPECT_EQ(object["spec"]["maxReplicaCount"], 8);
+  EXPECT_EQ(object["spec"]["pollingInterval"], 30);
+  EXPECT_EQ(scaled_object(resource, {.idle_s = 10}, {})["spec"]["pollingInterval"], 3);
   EXPECT_EQ(
       object["spec"]["triggers"][0]["metadata"],
       (Json{{"scalerAddress", "op:1"}, {"consumerGroup", "billing"}, {"lagPerReplica", "5"}}));
