@@ -36,6 +36,7 @@ services:
       - ./examples/monitoring/datasource.yaml:/etc/grafana/provisioning/datasources/gantry.yaml:ro
       - ./examples/monitoring/dashboards.yaml:/etc/grafana/provisioning/dashboards/gantry.yaml:ro
       - ./charts/gantry/dashboards/gantry.json:/dashboards/gantry.json:ro
+      - ./charts/gantry/dashboards/group.json:/dashboards/group.json:ro
       - ./charts/gantry/dashboards/volumes.json:/dashboards/volumes.json:ro
 
 volumes:

@@ -299,6 +299,7 @@ monitoring:
   dashboard:
     enabled: false
     namespace: ""
+    suffix: ""
     labels:
       grafana_dashboard: "1"
     annotations: {}

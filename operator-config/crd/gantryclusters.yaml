@@ -59,7 +59,7 @@ spec:
                 nameOverride: {type: string, maxLength: 40, description: Replaces the chart name in object names.}
                 fullnameOverride: {type: string, pattern: '^([a-z0-9]([a-z0-9-]*[a-z0-9])?)?$', maxLength: 40, description: Replaces the release and chart names in object names.}
                 clusterDomain: {type: string, minLength: 1, description: DNS domain of the cluster.}
-                checkStorageClass: {type: boolean, description: 'Fail if the StorageClass, or a default one, does not exist. Helm needs permission to list StorageClasses.'}
+                checkStorageClass: {type: boolean, description: 'Fail if the StorageClass, or a default one, does not exist. Helm needs permission to list StorageClasses and, to create dashboards, the Services of all namespaces.'}
                 commonLabels: {type: object, description: Labels for all objects., additionalProperties: {type: string}}
                 allowedNamespaces: {type: array, maxItems: 32, description: 'Other namespaces whose topics, consumer groups and users the operator serves.', items: {type: string, pattern: '^[a-z0-9]([a-z0-9-]*[a-z0-9])?$', maxLength: 63}}
                 image:
@@ -1378,6 +1378,7 @@ spec:
                       properties:
                         enabled: {type: boolean, description: Create a ConfigMap with dashboards for Grafana's sidecar.}
                         namespace: {type: string, description: 'Namespace of the ConfigMap. Empty: the release namespace.'}
+                        suffix: {type: string, pattern: '^([a-z0-9]([-a-z0-9]{0,22}[a-z0-9])?)?$', description: 'Ending of the dashboards'' uids, titles and file names, up to 24 characters. Empty: one is generated if Helm sees another release.'}
                         labels: {type: object, description: Labels by which Grafana's sidecar selects the ConfigMap., additionalProperties: {type: string}}
                         annotations: {type: object, description: 'ConfigMap annotations, such as the Grafana folder.', additionalProperties: {type: string}}
                 tests:

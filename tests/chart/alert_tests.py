@@ -13,9 +13,9 @@ CASES = Path(__file__).resolve().parent / "alerts.yaml"
 RUNBOOKS = helm.ROOT / "docs" / "operations" / "runbooks.md"
 
 
-def spec(*options):
+def spec(*options, release="mq"):
     rendered = helm.template(*helm.WITH_OPERATOR, "--set", "monitoring.prometheusRule.enabled=true,broker.sets=2",
-                             "--set", "backup.schedule=@daily,backup.volume.claim=backups", *options)
+                             "--set", "backup.schedule=@daily,backup.volume.claim=backups", *options, release=release)
     return helm.select(rendered, "PrometheusRule")[0]["spec"]
 
 

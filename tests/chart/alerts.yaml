@@ -136,7 +136,7 @@ tests:
       - alertname: GantryConsumerLagGrowing
         eval_time: 40m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: shop, cluster: C, consumer_group: stuck, topic: T}
+          - exp_labels: {severity: warning, namespace: shop, release: mq, cluster: C, consumer_group: stuck, topic: T}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantryconsumerlaggrowing
               summary: Consumer group stuck has growing lag on topic T
@@ -152,12 +152,48 @@ tests:
       - alertname: GantryDeadLetters
         eval_time: 25m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: shop, cluster: C, consumer_group: G, topic: T}
+          - exp_labels: {severity: warning, namespace: shop, release: mq, cluster: C, consumer_group: G, topic: T}
             exp_annotations:
               runbook_url: docs/operations/runbooks.md#gantrydeadletters
               summary: Consumer group G is dead-lettering messages
               description: About 1 messages of topic T went to the dead-letter topic of consumer group G in the last ten minutes.
       - {alertname: GantryDeadLetters, eval_time: 35m, exp_alerts: []}
+
+  - name: Prometheus starts to scrape a broker with old dead letters, and then sees another group's first
+    interval: 1m
+    input_series:
+      - {series: &started 'process_start_time_seconds{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0"}', values: '_x20 0x40'}
+      - {series: &first 'rocketmq_send_to_dlq_messages_total{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",consumer_group="G",topic="T"}', values: '_x25 1x35'}
+      - {series: 'rocketmq_send_to_dlq_messages_total{namespace="shop",job="mq-gantry-broker-0",cluster="C",node_id="broker-0",consumer_group="old",topic="T"}', values: '_x20 500x40'}
+    alert_rule_test:
+      - {alertname: GantryDeadLetters, eval_time: 22m, exp_alerts: []}
+      - &firstDeadLetter
+        alertname: GantryDeadLetters
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, release: mq, cluster: C, consumer_group: G, topic: T}
+            exp_annotations:
+              runbook_url: docs/operations/runbooks.md#gantrydeadletters
+              summary: Consumer group G is dead-lettering messages
+              description: About 1 messages of topic T went to the dead-letter topic of consumer group G in the last ten minutes.
+
+  - name: a broker dead-letters a message between its start and its first scrape
+    interval: 1m
+    input_series:
+      - {series: *started, values: '_x25 1480x35'}
+      - {series: *first, values: '_x25 1x35'}
+    alert_rule_test:
+      - *firstDeadLetter
+      - {alertname: GantryDeadLetters, eval_time: 40m, exp_alerts: []}
+
+  - name: a broker with old dead letters restarts, and dead-letters one message later
+    interval: 1m
+    input_series:
+      - {series: *started, values: '-9000x12 780x45'}
+      - {series: *first, values: '500x12 stale _x11 1x30'}
+    alert_rule_test:
+      - {alertname: GantryDeadLetters, eval_time: 20m, exp_alerts: []}
+      - *firstDeadLetter
 
   - name: one container restarts every five minutes, one was restarted once
     interval: 1m

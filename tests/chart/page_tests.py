@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is written about the chart, and beside it, is true."""
-import json
 import re
 
+import dashboards
 from harness import config_schema, helm, metric_names, values_page
 from suite import expect, test
 
@@ -39,20 +39,9 @@ def version():
     expect(chart == project, f"appVersion is {chart}, expected {project}")
 
 
-def dashboard_queries():
-    for path in sorted((helm.CHART / "dashboards").glob("*.json")):
-        dashboard = json.loads(path.read_text())
-        for panel in dashboard["panels"]:
-            for target in panel.get("targets", []):
-                yield f"{path.name}: {panel['title']}", target["expr"]
-        for variable in dashboard["templating"]["list"]:
-            if variable["type"] == "query":
-                yield f"{path.name}: variable {variable['name']}", variable["query"]["query"]
-
-
 @test("dashboard.asks-for-metrics-that-exist")
 def dashboard():
-    queries = list(dashboard_queries())
+    queries = list(dashboards.queries())
     expect(len(queries) > 50, f"only {len(queries)} queries")
-    for title, query in queries:
-        metric_names.check(title, query)
+    for query in queries:
+        metric_names.check(query, query.expression)

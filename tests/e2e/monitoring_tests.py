@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """What Debian's Prometheus gets from the pods, and whether the dashboard's panels have something to show."""
-import json
 import math
 import os
 import re
 from pathlib import Path
 
+import dashboards
 import fault_tests
 from fault_tests import scene
 from harness import client_image, load, prometheus, release
@@ -13,7 +13,6 @@ from harness.load import until
 from harness.shell import ROOT, CommandFailed, say
 from suite import expect, test
 
-DASHBOARDS = sorted((release.CHART / "dashboards").glob("*.json"))
 EXPORTER_FAMILIES = ROOT / "tests/unit/broker/fixtures/exporter_metrics.tsv"
 TARGETS = 3 * release.BROKERS + release.NAME_SERVERS + 1  # both pages of the brokers, their sidecars, NameServers, the operator
 CLUSTER = "DefaultCluster"
@@ -43,30 +42,11 @@ def scraped():
     say(f"{TARGETS} targets: both pages of the brokers, sidecars, NameServers, the operator")
 
 
-def panels(board):
-    for panel in board["panels"]:
-        yield panel
-        yield from panels(panel) if "panels" in panel else ()
-
-
-def expressions(path):
-    """(where it stands, query as Grafana would send it with everything chosen)."""
-    board = json.loads(path.read_text())
-    for panel in panels(board):
-        for target in panel.get("targets", ()):
-            yield f"{path.name}: {panel['title']}", filled(target["expr"])
-    for variable in board["templating"]["list"]:
-        if variable["type"] == "query":
-            query = variable["query"] if isinstance(variable["query"], str) else variable["query"]["query"]
-            series, label = re.fullmatch(r"label_values\((.*), ?(\w+)\)", query).groups()
-            yield f"{path.name}: variable {variable['name']}", f'count by ({label}) ({filled(series)}) unless on ({label}) vector(0)'
-
-
-def filled(expression):
-    for variable, value in (("$__rate_interval", f"{6 * prometheus.INTERVAL_SECONDS}s"), ('="$cluster"', f'="{CLUSTER}"'),
-                            ("$env", release.NAMESPACE)):
-        expression = expression.replace(variable, value)
-    return re.sub(r"\$(cluster|broker|topic|group|namespace|pod)\b", ".*", expression)
+def expressions(files, **chosen):
+    """(where it stands, query as Grafana would send it), except in panels that may be empty."""
+    for query in dashboards.queries(files):
+        if not query.may_be_empty and "gantry_operator_group_" not in query.expression:  # the scene autoscales no group
+            yield str(query), query.filled(6 * prometheus.INTERVAL_SECONDS, **chosen, **({"group": GROUP} if query.board == "group" else {}))
 
 
 def dead_letter():
@@ -89,8 +69,8 @@ def until_all_have_data(wanted):
 def dashboard():
     started()
     dead_letter()
-    wanted = [query for path in DASHBOARDS for query in expressions(path)]
-    expect(len(wanted) > 50, f"only {len(wanted)} queries were found in {DASHBOARDS}")
+    wanted = list(expressions(dashboards.FILES))
+    expect(len(wanted) > 50, f"only {len(wanted)} queries were found in {dashboards.FILES}")
     until_all_have_data(wanted)
 
 
@@ -105,7 +85,7 @@ def exporter_boards():
     expect(len(wanted) > 50, f"only {len(wanted)} families were found in {EXPORTER_FAMILIES}")
     until_all_have_data(wanted)
     if folder := os.environ.get("GANTRY_BOARDS"):
-        wanted = [query for path in sorted(Path(folder).glob("*.json")) for query in expressions(path)]
+        wanted = list(expressions(sorted(Path(folder).glob("*.json")), cluster=CLUSTER, env=release.NAMESPACE))
         expect(wanted, f"there are no boards in {folder}")
         # Two panels show only groups whose lag is negative or huge.
         until_all_have_data([(title, re.sub(r"\) [<>] \d+$", ")", query)) for title, query in wanted])

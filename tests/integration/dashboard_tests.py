@@ -2,9 +2,8 @@
 """The values that the chart's dashboards show, with real brokers and a real Prometheus."""
 
 import json
-import re
-from pathlib import Path
 
+import dashboards
 import dedup_tests
 import quota_tests
 import tier_tests
@@ -16,8 +15,8 @@ from harness.runner import test
 from harness.wait import until
 from wire import remoting
 
-FOLDER = Path(__file__).resolve().parents[2] / "charts/gantry/dashboards"
-BOARDS = {path.stem: json.loads(path.read_text()) for path in FOLDER.glob("*.json")}
+QUERIES = list(dashboards.queries())
+RATE_SECONDS = 5
 ADMIN = ("admin", "admin-password")
 SECURED = ("authenticationEnabled=true", 'initAuthenticationUser={"username":"admin","password":"admin-password"}')
 HEARTBEAT = {
@@ -35,18 +34,28 @@ HEARTBEAT = {
 }
 
 
-def filled(expression, namespace):
-    return re.sub(
-        r"\$(cluster|broker|topic|group|pod)\b",
-        ".*",
-        expression.replace("$__rate_interval", "5s").replace("$namespace", namespace),
+def send_back(connection, sent, delay_level):
+    """A consumer fails. The delay level -1 dead-letters the message."""
+    back = connection.call(
+        36,
+        {
+            "offset": str(int(sent.ext["msgId"][-16:], 16)),
+            "group": "billing",
+            "delayLevel": str(delay_level),
+            "originMsgId": sent.ext["msgId"],
+            "originTopic": "Orders",
+            "unitMode": "false",
+            "maxReconsumeTimes": "16",
+        },
     )
+    assert back.code == 0, back
 
 
 class Dashboard:
     """Two releases with equal names: three members in the namespace `shop`, and one in `bank`."""
 
-    def __init__(self, context, shop=None):
+    def __init__(self, context, shop=None, name="gantry"):
+        self.name = name
         self.shop, self.bank = shop or Group(context), context.broker(*SECURED, store="bank")
         self.shop.start()
         self.bank.start()
@@ -62,8 +71,10 @@ class Dashboard:
         )
 
     def series(self, title, namespace="shop"):
-        panel = next(panel for panel in BOARDS["gantry"]["panels"] if panel["title"] == title)
-        return [result for target in panel["targets"] for result in self.prometheus.query(filled(target["expr"], namespace))]
+        chosen = {"namespace": namespace} | ({"group": "billing"} if self.name == "group" else {})
+        queries = [query for query in QUERIES if (query.board, query.title) == (self.name, title)]
+        assert queries, f"{self.name} has no panel {title}"
+        return [result for query in queries for result in self.prometheus.query(query.filled(RATE_SECONDS, **chosen))]
 
     def shows(self, title, wanted, namespace="shop"):
         def values():
@@ -106,20 +117,7 @@ def counts(context):
     for title in ("Dead letters (last hour)", "Server errors (last 5 minutes)", "Refused logins (last 5 minutes)"):
         board.shows(title, [0])
     with board.leader.connect() as connection:
-        sent = connection.call(310, send_ext("Orders", 0), b"x")
-        back = connection.call(
-            36,
-            {
-                "offset": str(int(sent.ext["msgId"][-16:], 16)),
-                "group": "billing",
-                "delayLevel": "-1",
-                "originMsgId": sent.ext["msgId"],
-                "originTopic": "Orders",
-                "unitMode": "false",
-                "maxReconsumeTimes": "16",
-            },
-        )
-        assert back.code == 0, back
+        send_back(connection, connection.call(310, send_ext("Orders", 0), b"x"), delay_level=-1)
     board.shows("Dead letters (last hour)", [1])
     board.shows("Dead letters (last 5 minutes)", [1])
     board.shows("Dead letters (last hour)", [0], "bank")
@@ -147,11 +145,37 @@ def counts(context):
     assert len(memory) == 3 and all(2**20 < value < 2**30 for value in memory), memory
     assert len(board.series("CPU usage")) == 3
 
-    for name, content in BOARDS.items():
-        for panel in content["panels"]:
-            for target in panel.get("targets", ()):
-                assert "$namespace" in target["expr"], f"{name}: {panel['title']} merges all releases"
-                board.prometheus.query(filled(target["expr"], ".*"))  # raises if Prometheus rejects the query
+
+@test("dashboards.show-one-group")
+def one_group(context):
+    board = Dashboard(context, name="group")
+    with board.leader.connect() as connection:
+
+        def send():
+            return connection.call(310, send_ext("Orders", 0), b"x")
+
+        sent = [send() for _ in range(10)]
+        assert connection.call(34, {}, json.dumps(HEARTBEAT).encode()).code == 0
+        assert connection.call(15, {"consumerGroup": "billing", "topic": "Orders", "queueId": "0", "commitOffset": "3"}).code == 0
+        for title, wanted in (("Lag", 7), ("Online consumers", 1), ("Waiting for a retry", 0), ("Dead letters (last hour)", 0)):
+            board.shows(title, [wanted])
+            board.shows(title, [], "bank")
+        board.shows("Wanted replicas", [])
+        until("the age of the fourth message", lambda: board.series("Oldest waiting message")[0][1] > 1000)
+        send_back(connection, sent[0], delay_level=-1)
+        send_back(connection, sent[1], delay_level=16)
+        board.shows("Dead letters (last hour)", [1])
+        board.shows("Waiting for a retry", [1])
+
+        board.shows("Arrivals", [0])
+        until("arrivals although nobody consumes", lambda: send().code == 0 and board.series("Arrivals")[0][1] > 0)
+        board.shows("Arrivals", [0])
+    lag = board.series("Lag")[0][1]
+    board.leader.kill()
+    board.shows("Online consumers", [0])
+    board.shows("Waiting for a retry", [1])
+    board.shows("Lag", [lag])
+    board.shows("Dead letters (last hour)", [1])
 
 
 @test("dashboards.show-tiered-storage")
@@ -162,6 +186,7 @@ def tiered_storage(context):
     board.shows("Bytes to upload", [0])
     board.shows("Bytes in the bucket", [tier_tests.status(board.leader)["storedBytes"]])
     board.shows("Bytes in the bucket", [0], "bank")
+    board.shows("Recovery point age", [], "bank")
     for title, label, value in (("Recovery point age", "namespace", "shop"), ("Bucket traffic", "direction", "out"),
                                 ("Bucket requests", "method", "put")):
         until(title, lambda title=title, wanted=(label, value): any(wanted in each.items() for each, _ in board.series(title)))

@@ -193,6 +193,9 @@
    "restartsPerHour": 2,
    "backupAgeHours": 26,
    "standbyLagSeconds": 60
+  },
+  "dashboard": {
+   "suffix": ""
   }
  }
 }

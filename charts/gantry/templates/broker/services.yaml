@@ -12,6 +12,10 @@ metadata:
     app.kubernetes.io/component: broker
     gantry.dev/broker-set: {{ include "gantry.set.brokerName" $ctx }}
     {{- include "gantry.metricsLabel" $ | nindent 4 }}
+  {{- if $.Values.monitoring.dashboard.enabled }}
+  annotations:
+    gantry.dev/dashboard-suffix: {{ include "gantry.dashboard.suffix" $ | quote }}
+  {{- end }}
 spec:
   {{- include "gantry.service.ipFamilies" $ }}
   clusterIP: None

@@ -21,7 +21,7 @@ spec:
     - name: gantry
       rules:
         - record: gantry:is_standby
-          expr: min by (namespace, job, cluster, node_id) (gantry_site_is_standby{ {{- $series -}} })
+          expr: min by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_site_is_standby" $series) }})
         {{- $standby := printf "last_over_time(gantry:is_standby{%s}[6h]) == 1" $series }}
         # By broker set. When no member answers, its voters are those that it had last. A standby has none.
         - record: gantry:voters
@@ -39,17 +39,18 @@ spec:
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryNoQuorum" "severity" "critical") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} has lost its quorum`}}'
             description: '{{`{{ $value }} members of broker set {{ $labels.node_id }} are reachable, too few to elect a leader. The set accepts no messages.`}}'
-        # Without a majority, the alert above is enough.
+        # Without a majority, the alert above is enough. Followers vouch for a leader whose scrape fails.
         - alert: GantryNoLeader
           expr: |-
             max by (namespace, job, cluster, node_id) (gantry_raft_is_leader{ {{- $series -}} }) == 0
             and gantry:members_answering{ {{- $series -}} } > gantry:voters{ {{- $series -}} } / 2
+            unless max by (namespace, job, cluster, node_id) (gantry_raft_has_leader{ {{- $series -}} }) == 1
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryNoLeader" "severity" "critical") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} has no leader`}}'
             description: '{{`A quorum of broker set {{ $labels.node_id }} is reachable, but no member is the leader. The set accepts no messages.`}}'
         - alert: GantryBrokerNameConflict
-          expr: max by (namespace, job) (gantry_namesrv_contested_brokers{ {{- $series -}} }) > 0
+          expr: max by (namespace, job) ({{ include "gantry.rule.held" (list "gantry_namesrv_contested_brokers" $series) }}) > 0
           for: 2m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryBrokerNameConflict" "severity" "critical") | nindent 10 }}
             summary: Two different stores use one brokerName
@@ -57,15 +58,15 @@ spec:
         - alert: GantryMemberMissing
           expr: |-
             gantry:members_answering{ {{- $series -}} } < gantry:voters{ {{- $series -}} }
-            and gantry:members_answering{ {{- $series -}} } > gantry:voters{ {{- $series -}} } / 2
+            and max_over_time(gantry:members_answering{ {{- $series -}} }[2m]) > gantry:voters{ {{- $series -}} } / 2
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMemberMissing" "severity" "warning") | nindent 10 }}
             summary: '{{`A member of broker set {{ $labels.node_id }} is unreachable`}}'
             description: '{{`Only {{ $value }} members of broker set {{ $labels.node_id }} are reachable. The set is available, but tolerates fewer failures.`}}'
         - alert: GantryMemberLagging
           expr: |-
-            gantry_raft_lag_bytes{ {{- $series -}} } > {{ int64 $rule.memberLagBytes }}
-            and gantry_raft_lag_bytes{ {{- $series -}} } >= gantry_raft_lag_bytes{ {{- $series -}} } offset 5m
+            max by (namespace, job, cluster, node_id, member) ({{ include "gantry.rule.held" (list "gantry_raft_lag_bytes" $series) }}) > {{ int64 $rule.memberLagBytes }}
+            >= max by (namespace, job, cluster, node_id, member) (last_over_time(gantry_raft_lag_bytes{ {{- $series -}} }[5m] offset 5m))
           for: 10m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMemberLagging" "severity" "warning") | nindent 10 }}
             summary: '{{`A member of broker set {{ $labels.node_id }} is lagging`}}'
@@ -73,8 +74,8 @@ spec:
         - alert: GantryDiskFilling
           # The value is the time at which the oldest messages will be deleted although not expired.
           expr: |-
-            time() + clamp_min(gantry_volume_available_bytes{ {{- $series -}} }
-              - {{ divf (sub 100 $forcibly) 100 }} * gantry_volume_size_bytes{ {{- $series -}} }, 0)
+            time() + clamp_min({{ include "gantry.rule.held" (list "gantry_volume_available_bytes" $series) }}
+              - {{ divf (sub 100 $forcibly) 100 }} * {{ include "gantry.rule.held" (list "gantry_volume_size_bytes" $series) }}, 0)
               / (-deriv(gantry_volume_available_bytes{ {{- $series -}} }[1h]) > 0)
             < time() + {{ $rule.diskFullHours }} * 3600
           for: 15m
@@ -82,55 +83,55 @@ spec:
             summary: '{{`The volume of {{ $labels.pod }} will be full at {{ $value | humanizeTimestamp }}`}}'
             description: '{{`At the growth rate of the last hour, the volume of {{ $labels.pod }} will be`}} {{ $forcibly }} {{`% full at {{ $value | humanizeTimestamp }}. The broker then deletes the oldest messages, even if they are unconsumed.`}}'
         - alert: GantryDiskFull
-          expr: gantry_disk_full{ {{- $series -}} } == 1
+          expr: {{ include "gantry.rule.held" (list "gantry_disk_full" $series) }} == 1
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDiskFull" "severity" "critical") | nindent 10 }}
             summary: '{{`The volume of {{ $labels.pod }} is full`}}'
             description: '{{`{{ $labels.pod }} rejects messages because its volume is full.`}}'
         - alert: GantryTierFailing
-          expr: max by (namespace, job, cluster, node_id) (gantry_tier_failing{ {{- $series -}} }) == 1
+          expr: max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_tier_failing" $series) }}) == 1
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierFailing" "severity" "warning") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} cannot use its bucket`}}'
             description: The local log grows, and offloaded messages may be unreadable.
         # While requests fail, the alert above is enough.
         - alert: GantryTierBehind
-          {{- $pending := printf "max by (namespace, job, cluster, node_id) (gantry_tier_pending_bytes{%s}%%s)" $series }}
           expr: |-
-            {{ printf $pending "" }} > ({{ printf $pending " offset 30m" }} > 0)
-            unless max by (namespace, job, cluster, node_id) (gantry_tier_failing{ {{- $series -}} }) == 1
+            max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_tier_pending_bytes" $series) }})
+            > (max by (namespace, job, cluster, node_id) (last_over_time(gantry_tier_pending_bytes{ {{- $series -}} }[5m] offset 30m)) > 0)
+            unless max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_tier_failing" $series) }}) == 1
           for: 30m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryTierBehind" "severity" "warning") | nindent 10 }}
             summary: '{{`The uploads of broker set {{ $labels.node_id }} are falling behind`}}'
             description: The log grows faster than it is offloaded, so the volumes will fill up.
         - alert: GantryRecoveryPointOverdue
-          expr: max by (namespace, job, cluster, node_id) (gantry_tier_recovery_point_overdue{ {{- $series -}} }) == 1
+          expr: max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_tier_recovery_point_overdue" $series) }}) == 1
           for: 10m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryRecoveryPointOverdue" "severity" "warning") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} has no recent recovery point`}}'
             description: A restore from the bucket would lose everything since the last one.
         - alert: GantryStandbyLagging
-          expr: min by (namespace, job, cluster, node_id) (gantry_standby_lag_seconds{ {{- $series -}} }) > {{ $rule.standbyLagSeconds }}
+          expr: min by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_standby_lag_seconds" $series) }}) > {{ $rule.standbyLagSeconds }}
           for: 5m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryStandbyLagging" "severity" "warning") | nindent 10 }}
             summary: '{{`The standby of broker set {{ $labels.node_id }} is lagging`}}'
             description: A promotion would lose the messages that the standby has not copied.
         - alert: GantryStandbyNotReady
-          expr: max by (namespace, job, cluster, node_id, setting) (gantry_standby_difference{ {{- $series -}} }) == 1
+          expr: max by (namespace, job, cluster, node_id, setting) ({{ include "gantry.rule.held" (list "gantry_standby_difference" $series) }}) == 1
           for: 5m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryStandbyNotReady" "severity" "warning") | nindent 10 }}
             summary: '{{`The standby of broker set {{ $labels.node_id }} falls short of its primary in {{ $labels.setting }}`}}'
             description: A switch may be refused. `gantry standby status` describes the difference.
         - alert: GantrySiteLinkFailing
           expr: |-
-            max by (namespace, job, cluster, node_id) (gantry_site_problem{ {{- $series -}} }) == 1
-            unless max by (namespace, job, cluster, node_id) (gantry_site_fenced{ {{- $series -}} }) == 1
+            max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_site_problem" $series) }}) == 1
+            unless max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_site_fenced" $series) }}) == 1
           for: 5m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantrySiteLinkFailing" "severity" "warning") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} has a problem with the other site`}}'
             description: The standby may not be following. `gantry standby status` names the cause.
         - alert: GantrySiteFenced
-          expr: max by (namespace, job, cluster, node_id) (gantry_site_fenced{ {{- $series -}} }) == 1
+          expr: max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_site_fenced" $series) }}) == 1
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantrySiteFenced" "severity" "critical") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} is fenced at this site`}}'
@@ -145,33 +146,46 @@ spec:
             description: A switch or promotion must give up the missing members.
         - alert: GantryDedupWindowShort
           expr: |-
-            min by (namespace, job, cluster, node_id) (gantry_dedup_window_seconds{ {{- $series -}} }
-              / gantry_dedup_configured_window_seconds{ {{- $series -}} }) < 1
+            min by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_dedup_window_seconds" $series) }}
+              / {{ include "gantry.rule.held" (list "gantry_dedup_configured_window_seconds" $series) }}) < 1
           for: 5m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDedupWindowShort" "severity" "warning") | nindent 10 }}
             summary: '{{`The deduplication window of broker set {{ $labels.node_id }} is full`}}'
             description: Messages leave it before dedupWindow has passed, so a late retry is stored twice.
-        - alert: GantryConsumerLagGrowing
-          {{- $groups := "" }}
-          {{- with $rule.ignoredGroups }}{{ $groups = printf ",consumer_group!~%s" (quote .) }}{{ end }}
-          # Every member knows the lag; the leader's is the newest, and each set has its part of a topic.
-          {{- $lag := printf "rocketmq_consumer_lag_messages{%s,is_system=\"false\"%s}" $series $groups }}
-          {{- $sum := "sum by (namespace, cluster, consumer_group, topic) (max by (namespace, cluster, node_id, consumer_group, topic) (%s))" }}
+        {{- $groups := printf "%s,is_system=\"false\"" $series }}
+        {{- with $rule.ignoredGroups }}{{ $groups = printf "%s,consumer_group!~%s" $groups (quote .) }}{{ end }}
+        {{- $lag := include "gantry.rule.held" (list "rocketmq_consumer_lag_messages" $groups) }}
+        # By broker set. Every member knows the lag, but a follower's may be out of date.
+        - record: gantry:consumer_lag
           expr: |-
-            {{ printf $sum $lag }} > {{ int64 $rule.consumerLagMessages }}
-            and {{ printf $sum $lag }}
-            > {{ printf $sum (printf "%s offset 15m" $lag) }}
+            max by (namespace, job, cluster, node_id, consumer_group, topic) ({{ $lag }}
+              and on (namespace, job, instance) gantry_raft_is_leader{ {{- $series -}} } == 1)
+            or max by (namespace, job, cluster, node_id, consumer_group, topic) ({{ $lag }})
+        - alert: GantryConsumerLagGrowing
+          expr: |-
+            sum by (namespace, cluster, consumer_group, topic) (gantry:consumer_lag{ {{- $series -}} }) > {{ int64 $rule.consumerLagMessages }}
+            > sum by (namespace, cluster, consumer_group, topic) (last_over_time(gantry:consumer_lag{ {{- $series -}} }[5m] offset 15m))
             unless on (namespace, cluster) min by (namespace, cluster) (gantry:is_standby{ {{- $series -}} }) == 1
           for: 15m
-          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryConsumerLagGrowing" "severity" "warning") | nindent 10 }}
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryConsumerLagGrowing" "severity" "warning" "withoutJob" true) | nindent 10 }}
             summary: '{{`Consumer group {{ $labels.consumer_group }} has growing lag on topic {{ $labels.topic }}`}}'
             description: '{{`The lag of consumer group {{ $labels.consumer_group }} on topic {{ $labels.topic }} is {{ $value }} messages and growing.`}}'
         - alert: GantryDeadLetters
           {{- $dead := printf "rocketmq_send_to_dlq_messages_total{%s}" $series }}
-          # The first dead letter makes the series: increase() does not see it.
+          {{- $start := printf "process_start_time_seconds{%s}" $series }}
+          {{- $ofProcess := "ignoring (topic, consumer_group, is_system)" }}
+          # The first dead letter creates the series, so increase() misses it, and a new series counts in full. A series
+          # is not new if it existed ten minutes ago, if only a failed scrape hid it then, or if every scrape of an older
+          # process has had it.
           expr: |-
-            sum by (namespace, cluster, consumer_group, topic) (({{ $dead }} unless {{ $dead }} offset 10m) or increase({{ $dead }}[10m])) > 0
-          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDeadLetters" "severity" "warning") | nindent 10 }}
+            sum by (namespace, cluster, consumer_group, topic) (
+              (last_over_time({{ $dead }}[10m])
+                unless {{ $dead }} offset 10m
+                unless (last_over_time({{ $dead }}[1h] offset 10m) unless {{ $ofProcess }} {{ $start }} offset 10m)
+                unless (count_over_time({{ $dead }}[10m]) >= {{ $ofProcess }} group_left () count_over_time({{ $start }}[10m])
+                  and {{ $ofProcess }} min_over_time({{ $start }}[10m]) < time() - 600))
+              or increase({{ $dead }}[10m])) > 0
+          {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryDeadLetters" "severity" "warning" "withoutJob" true) | nindent 10 }}
             summary: '{{`Consumer group {{ $labels.consumer_group }} is dead-lettering messages`}}'
             description: '{{`About {{ $value | printf "%.0f" }} messages of topic {{ $labels.topic }} went to the dead-letter topic of consumer group {{ $labels.consumer_group }} in the last ten minutes.`}}'
         - alert: GantryRestarts
@@ -180,13 +194,13 @@ spec:
             summary: '{{`{{ $labels.pod }} is restarting repeatedly`}}'
             description: '{{`A container of {{ $labels.pod }} (port {{ $labels.endpoint }}) has restarted {{ $value }} times within an hour.`}}'
         - alert: GantryAnonymousAccess
-          expr: max by (namespace, job, cluster, node_id) (gantry_anonymous_allowed{ {{- $series -}} }) == 1
+          expr: max by (namespace, job, cluster, node_id) ({{ include "gantry.rule.held" (list "gantry_anonymous_allowed" $series) }}) == 1
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryAnonymousAccess" "severity" "warning") | nindent 10 }}
             summary: '{{`Broker set {{ $labels.node_id }} serves anonymous clients`}}'
             description: '{{`Anyone who can reach broker set {{ $labels.node_id }} can read, send and delete messages without credentials.`}}'
         - alert: GantryMetricsLeftOut
-          expr: max by (namespace, job, path, of) (gantry_metrics_left_out{ {{- $series -}} }) > 0
+          expr: max by (namespace, job, path, of) ({{ include "gantry.rule.held" (list "gantry_metrics_left_out" $series) }}) > 0
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMetricsLeftOut" "severity" "info") | nindent 10 }}
             summary: '{{`Metrics of {{ $labels.job }} are incomplete`}}'
@@ -194,13 +208,13 @@ spec:
         {{- if .Values.operator.enabled }}
         {{- $operator := printf "namespace=%q,job=%q" .Release.Namespace (include "gantry.operator.name" .) }}
         - alert: GantryMajorityColocated
-          expr: max by (namespace, job, broker_set) (gantry_operator_majority_colocated{ {{- $operator -}} }) == 1
+          expr: max by (namespace, job, broker_set) ({{ include "gantry.rule.held" (list "gantry_operator_majority_colocated" $operator) }}) == 1
           for: 10m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryMajorityColocated" "severity" "warning") | nindent 10 }}
             summary: '{{`One node or zone has a majority of broker set {{ $labels.broker_set }}`}}'
             description: '{{`Broker set {{ $labels.broker_set }} stops if that node or zone fails. The condition QuorumAtRisk of its GantryCluster names it.`}}'
         - alert: GantrySetRemovedUndrained
-          expr: max by (namespace, job) (gantry_operator_sets_removed_undrained{ {{- $operator -}} }) > 0
+          expr: max by (namespace, job) ({{ include "gantry.rule.held" (list "gantry_operator_sets_removed_undrained" $operator) }}) > 0
           for: 1m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantrySetRemovedUndrained" "severity" "critical") | nindent 10 }}
             summary: A broker set was removed without draining
@@ -209,7 +223,7 @@ spec:
         - alert: GantryBackupOverdue
           # The series is absent if the operator is down, or cannot read the Jobs.
           expr: |-
-            max by (namespace, job) (gantry_operator_backup_age_seconds{ {{- $operator -}} }) > {{ $rule.backupAgeHours }} * 3600
+            max by (namespace, job) ({{ include "gantry.rule.held" (list "gantry_operator_backup_age_seconds" $operator) }}) > {{ $rule.backupAgeHours }} * 3600
             or absent_over_time(gantry_operator_backup_age_seconds{ {{- $operator -}} }[1h])
           for: 15m
           {{- include "gantry.rule.labels" (dict "root" $ "alert" "GantryBackupOverdue" "severity" "warning") | nindent 10 }}
