@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 gantry_executable(NAME feature_sim
                   SRCS admin.cc audit.cc capacity.cc copies.cc disasters.cc faults.cc features.cc history_audit.cc
-                       ledger.cc main.cc operator.cc run.cc scenario.cc sites.cc workload.cc
+                       ledger.cc load_audit.cc main.cc operator.cc run.cc scenario.cc sites.cc workload.cc
                        clients/banned_consumer.cc clients/grpc.cc clients/intruder.cc clients/listener.cc clients/pop_consumer.cc
                        clients/producer.cc clients/pull_consumer.cc clients/remoting.cc clients/send_protocols.cc
                        platform/fiber.cc platform/frame_sockets.cc platform/grpc_channel.cc platform/pipe.cc platform/process.cc

@@ -120,17 +120,31 @@ void check_contents(Admin& admin, const Cluster& cluster, const Workload& worklo
   for (const auto& [name, topic] : sources) {
     const std::int64_t began_ms = now_ms();
     std::set<int> found;
-    for (const BrokerSet& set : cluster.sets) {
-      found.merge(topic == nullptr ? read_all(admin, ledger, set.name, name, 1)
-                                   : read_topic(admin, ledger, set.name, *topic));
+    const auto is_missing = [&](const Message& message) {
+      return !found.contains(message.id) && message.must_be_in(name) && !message.may_expire &&
+             !message.is_on_removed_set &&
+             (!message.is_staged || message.due_ms < began_ms - 2 * kMinute);
+    };
+    // No group awaits a transaction that all filters reject. Its check needs a heartbeat of its
+    // producer, which the leader may not have had since the faults.
+    for (int reads = 0; reads < 2; ++reads) {
+      found.clear();
+      for (const BrokerSet& set : cluster.sets) {
+        found.merge(topic == nullptr ? read_all(admin, ledger, set.name, name, 1)
+                                     : read_topic(admin, ledger, set.name, *topic));
+      }
+      if (reads > 0 || std::ranges::none_of(ledger.messages, [&](const Message& message) {
+            return message.is_staged && message.positions.empty() && is_missing(message);
+          }))
+        break;
+      sleep_ms(2 * kMinute);
     }
     for (const Message& message : ledger.messages) {
       if (found.contains(message.id)) {
         if (!message.is_sent_to(name) || !message.forbidden.empty() ||
             message.removed.contains(name) || message.removed.contains(message.topic->name))
           message.violates("exactly the right ones", "must not be in " + name);
-      } else if (message.must_be_in(name) && !message.may_expire && !message.is_on_removed_set &&
-                 (!message.is_staged || message.due_ms < began_ms - 2 * kMinute)) {
+      } else if (is_missing(message)) {
         message.violates("delivery", "is missing in " + name);
       }
     }
@@ -138,21 +152,28 @@ void check_contents(Admin& admin, const Cluster& cluster, const Workload& worklo
   ledger.check_copies();
 }
 
+std::pair<std::int64_t, std::int64_t> lag_bounds(const Ledger& ledger, const Group& group,
+                                                 int first) {
+  std::int64_t least = 0, most = 0;
+  // A filtered count could reveal a forbidden message of a light message queue. A message that
+  // the filter excludes therefore counts until the consumer has passed over it.
+  const bool counts_all = group.topic == nullptr && has(kAccessControl);
+  for (const Message& message : ledger.messages) {
+    const bool counts = counts_all ? message.is_sent_to(group.source) : message.is_for(group);
+    if (message.id < first || !counts || !message.forbidden.empty() || group.style == kBroadcast)
+      continue;
+    least += message.is_acknowledged && message.is_for(group) ? 1 : 0;
+    most += message.attempts;
+  }
+  return {least, most};
+}
+
 void check_lag(Admin& admin, const Cluster& cluster, const Workload& workload, const Ledger& ledger,
                int first) {
   admin.session.refresh_route();
   for (const Group& group : workload.groups) {
     std::int64_t least = 0, most = 0, lag = 0;
-    // A filtered count could reveal a forbidden message of a light message queue. A message that
-    // the filter excludes therefore counts until the consumer has passed over it.
-    const bool counts_all = group.topic == nullptr && has(kAccessControl);
-    for (const Message& message : ledger.messages) {
-      const bool counts = counts_all ? message.is_sent_to(group.source) : message.is_for(group);
-      if (message.id < first || !counts || !message.forbidden.empty() || group.style == kBroadcast)
-        continue;
-      least += message.is_acknowledged && message.is_for(group) ? 1 : 0;
-      most += message.attempts;
-    }
+    std::tie(least, most) = lag_bounds(ledger, group, first);
     const auto agrees = [&] {
       lag = 0;
       for (const BrokerSet& set : cluster.sets) {

@@ -14,6 +14,9 @@ std::set<int> read_topic(Admin& admin, Ledger& ledger, const std::string& set, c
 // Each group's lag on all sets becomes the number of its messages from `first` on.
 void check_lag(Admin& admin, const Cluster& cluster, const Workload& workload, const Ledger& ledger,
                int first);
+// The least and the most lag that the messages from the id `first` on can cause.
+std::pair<std::int64_t, std::int64_t> lag_bounds(const Ledger& ledger, const Group& group,
+                                                 int first);
 // Deletes everything, lets it expire, and looks for what is left.
 void check_no_leaks(Admin& admin, Cluster& cluster, Copies& copies);
 

@@ -82,10 +82,17 @@ Message& Ledger::find(const protocol::RecordView& record) {
   return message;
 }
 
-void Ledger::receive(const Group& group, Message& message, const std::string& where) {
+void Ledger::receive(const Group& group, Message& message, const std::string& where,
+                     Source source) {
   constexpr std::string_view kPromise = "exactly the right ones";
   message.note(fmt::format("{} receives it from {}", group.name, where));
-  message.deliveries[&group].received_wall_ms.push_back(system_clock().wall_ms());
+  Message::Delivery& delivery = message.deliveries[&group];
+  delivery.received_wall_ms.push_back(system_clock().wall_ms());
+  if (source == Source::kFollower) ++delivery.from_followers;
+  if (source == Source::kLeader) {
+    ++delivery.from_leaders;
+    delivery.places.insert(where);
+  }
   if (!message.is_for(group))
     message.violates(kPromise,
                      fmt::format("is not for {} ({})", group.name, group.filter.expression));

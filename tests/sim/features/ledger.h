@@ -15,6 +15,8 @@ struct Message {
     int failures = 0;
     std::int64_t hidden_until_ms = 0;
     std::vector<std::int64_t> received_wall_ms{};
+    int from_leaders = 0, from_followers = 0;  // both without dead letters
+    std::set<std::string> places{};            // at which the leaders had it; a retry has a new one
   };
 
   int id = 0;
@@ -55,6 +57,8 @@ struct Message {
   bool is_owed_to(const Group& group) const;  // and not consumed yet
 };
 
+enum class Source : std::uint8_t { kLeader, kFollower, kDeadLetters };
+
 class Ledger {
  public:
   Message& create(const Topic& topic, Dice& dice);
@@ -64,7 +68,8 @@ class Ledger {
   Message& find(const protocol::RecordView& record);
 
   // The group's consumer has got it, and has then processed it.
-  static void receive(const Group& group, Message& message, const std::string& where);
+  static void receive(const Group& group, Message& message, const std::string& where,
+                      Source source = Source::kLeader);
   static void consume(const Group& group, Message& message);
 
   // The first one that was due at that time, and that a group has not consumed.

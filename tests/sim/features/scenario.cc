@@ -7,6 +7,7 @@
 #include "tests/sim/features/capacity.h"
 #include "tests/sim/features/clients/clients.h"
 #include "tests/sim/features/faults.h"
+#include "tests/sim/features/load_audit.h"
 #include "tests/sim/features/sites.h"
 
 namespace gantry::featuresim {
@@ -42,6 +43,7 @@ class Scenario {
     auto& has_woken = rare_branch<"a silent leader makes consumers rebalance">.is_reached;
     const bool had_woken = has_woken.exchange(false);
     compare_lag();
+    compare_loads();
     if (has_woken.exchange(had_woken))
       violate("no false alarm", "a follower takes its healthy leader for silent");
     workload_.is_over = true;
@@ -164,6 +166,21 @@ class Scenario {
     check_lag(admin_, cluster_, workload_, ledger_, first);
     workload_.is_consuming = true;
     drain();
+  }
+
+  // First with a backlog, then after consumers have worked it off with many retries.
+  void compare_loads() {
+    sleep_ms(25 * kSecond);
+    check_lag(admin_, cluster_, workload_, ledger_, static_cast<int>(ledger_.messages.size()));
+    LoadAudit audit(admin_, cluster_, workload_, ledger_);
+    workload_.is_consuming = false;
+    workload_.is_producing = true;
+    sleep_ms(4 * workload_.send_period_ms);
+    stop_producers();
+    audit.check_backlog();
+    workload_.is_consuming = workload_.fails_often = true;
+    drain();
+    audit.check_consumed();
   }
 
   Cluster cluster_;

@@ -74,6 +74,7 @@ struct Workload {
   bool is_producing = false, is_consuming = true, is_over = false;
   bool waits_hours = false;  // clients may postpone messages for kLongWaitMs
   bool is_hurried = false;   // consumers neither fail nor take their time
+  bool fails_often = false;  // consumers fail even though they are hurried
   int sends_in_flight = 0;
   std::int64_t send_period_ms = 0;  // of one producer
   // Placement waits this long for clients. They refresh routes after half of it, and rebalance

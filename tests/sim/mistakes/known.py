@@ -257,6 +257,14 @@ MISTAKES = [
         needs="history",
     ),
     Mistake(
+        "loads: a message that is popped again counts as finished",
+        "broker/messaging/pop/pop_service.cc",
+        ".popped_again = «count_popped_again(batch)»",
+        "0U",
+        finder="features",
+        needs="pop,retries",
+    ),
+    Mistake(
         "history: a follower does not report its rows",
         "broker/frontend/remoting/history_handlers.cc",
         "«»context.messaging.deliveries.store(",

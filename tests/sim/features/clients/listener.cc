@@ -7,9 +7,10 @@ namespace gantry::featuresim {
 bool process(const Workload& workload, const Group& group, Message& message, Dice& dice) {
   wait_until([&] { return workload.is_consuming; });
   Message::Delivery& delivery = message.deliveries[&group];
-  if (!workload.is_hurried && !delivery.is_consumed) {
+  if ((!workload.is_hurried || workload.fails_often) && !delivery.is_consumed) {
     if (group.work_ms > 0) sleep_ms(group.work_ms);
-    if (dice.one_in(group.is_ordered() ? 40 : 10) && delivery.failures < 2 && use(kRetries)) {
+    const int odds = group.is_ordered() ? 40 : workload.fails_often ? 3 : 10;
+    if (dice.one_in(odds) && delivery.failures < 2 && use(kRetries)) {
       ++delivery.failures;
       message.note(group.name + " fails to consume it");
       return false;

@@ -175,7 +175,10 @@ class PullConsumer {
       Message& message = ledger_.find(record);
       Ledger::receive(group_, message,
                       fmt::format("{}:{} of {} at {}", at.topic, at.queue, at.set,
-                                  protocol::offset_in(at.topic, record).v));
+                                  protocol::offset_in(at.topic, record).v),
+                      protocol::is_dlq_topic(at.topic) ? Source::kDeadLetters
+                      : at_master                      ? Source::kLeader
+                                                       : Source::kFollower);
       if (protocol::is_dlq_topic(at.topic) && forks == ledger_.forks && dice_.one_in(2) &&
           resend(at.set, message, record))
         continue;
