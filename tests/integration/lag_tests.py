@@ -54,7 +54,7 @@ def postpone(client, group, popped, offset, ms, topic="T"):
 
 def waiting_retries(broker):
     """By group and topic."""
-    lines = [line for line in broker.request("GET", "/metrics")[1].splitlines() if line.startswith("gantry_consumer_retry_waiting")]
+    lines = re.findall(r"^gantry_consumer_retry_waiting_messages.*", broker.request("GET", "/metrics")[1], re.M)
     labels = [(dict(re.findall(r'(\w+)="([^"]*)"', line)), float(line.split()[-1])) for line in lines]
     return {(one["consumer_group"], one["topic"]): value for one, value in labels}
 
@@ -310,7 +310,8 @@ def light(context):
 @test("lag.of-every-kind-of-queue-after-a-purge-and-retention")
 def removed(context):
     stage = Stage(context, "fileReservedTime=0")
-    queues = [Queue(stage, kind, "remoting") for kind in ("topic", "retry topic", "static topic", "lite topic", "light message queue")]
+    kinds = ("topic", "retry topic", "static topic", "lite topic", "light message queue")
+    queues = [Queue(stage, kind, "remoting") for kind in kinds]
     for queue in queues:
         queue.send("consumed")
         assert queue.pop() == ["consumed"]
@@ -370,7 +371,8 @@ def retries(context):
 
     def check_new_leader():
         successor = group.leader()
-        assert until("the figure", lambda: found if len(found := waiting_retries(successor)) == len(expected) else None) == expected
+        first = until("the figure", lambda: found if len(found := waiting_retries(successor)) == len(expected) else None)
+        assert first == expected
 
     leader.kill()
     check_new_leader()
