@@ -9,18 +9,20 @@ import contextlib
 import json
 import uuid
 
-from harness import bucket, client_image, cluster, managed
+from harness import bucket, client_image, cluster, managed, scaled
 from harness.ledger import Ledger, Stream, java_client
 from harness.load import until
 from harness.shell import ROOT, kubectl, run, say
 from harness.site import LITTLE, PREFIX, site
-from suite import expect, test
+from suite import Skip, expect, test
 
 EARLIER = "d9c9b18"
 TOPICS, BUSY_ESTATE = 500, 50
 PATIENCE = 1200  # seconds for one change
 # Each stream has a topic and a group of its name, apart from `estate`, which has many topics.
-PLAIN = ("payments", "reminders", "refunds", "invoices", "events", "clicks")
+PLAIN = ("payments", "reminders", "refunds", "invoices", "events", "clicks", "reports")
+# The consumers of `reports` are a Deployment that KEDA scales.
+SCALED = "gantryconsumergroup/reports"
 # These clients hash keys over the queues that are in the route, and a set of one member leaves it while it restarts.
 ON_ONE_SET = {"accounts": ("--broker", "broker-1"), "shipments": ("--broker", "broker-2", "--type", "FIFO")}
 ORDERED = ("orders", *ON_ONE_SET)
@@ -37,6 +39,7 @@ class Scene:
         self.stack, self.mq, self.bucket = contextlib.ExitStack(), None, None
         self.ledger = Ledger((*PLAIN, *ORDERED, "estate"), ORDERED)
         self.readable_from = {}  # by stream: earlier messages are on sets that its topic has left
+        self.has_keda = False
 
     def end(self, keep):
         self.ledger.end()
@@ -90,6 +93,8 @@ def step(name, restarts_brokers=False):
             scene.mq.wait(seconds=PATIENCE)
             scene.mq.wait("AllMembersFollow", kind="Degraded")
             scene.await_resources()
+            if scene.has_keda:
+                scene.mq.wait("ScaledByKeda", kind="Scaling", resource=SCALED)
             sent, streams = scene.ledger.audit(), scene.ledger.streams
             failed = {name: more for name, each in streams.items() if (more := each.failures[before[name] :])}
             say(
@@ -134,18 +139,36 @@ def start_clients():
     pod = client_image.pod(client_image.POD, managed.state["clients"], ["sleep", "infinity"])
     mq.kubectl("apply", "-f", "-", text_in=json.dumps(pod))
     mq.kubectl("wait", "--for=condition=Ready", f"pod/{client_image.POD}", "--timeout=5m")
-    user = managed.as_user(managed.secret("shop-gantry-user", mq.namespace))
+    user = managed.secret("shop-gantry-user", mq.namespace)
     names, grpc = scene.status()["nameServer"], f"{PREFIX}-grpc.{mq.namespace}.svc.cluster.local:8081"
+    start_scaled_consumers(grpc, user)
     for command, stream in (
         (["/clients/go-ledger", names], "clicks"),
         (java_client("remoting", names), "payments"),
         (java_client("spring", names), "invoices"),
         (java_client("grpc", grpc), "events"),
     ):
-        scene.ledger.start(mq.namespace, [*user, *command])
+        scene.ledger.start(mq.namespace, [*managed.as_user(user), *command])
         # One after the other, because a JVM that starts slowly gives up on its first requests.
         first, ended = scene.ledger.streams[stream], scene.ledger.ended
         until(f"a message of {stream}", lambda s=first: s.got, 300, lambda s=first, e=ended: (s.failures[-1:], e()), ended, 1)
+
+
+def start_scaled_consumers(grpc, user):
+    """KEDA starts the first one. Without KEDA, one runs all the time."""
+    mq, scene.has_keda = scene.mq, cluster.bring_keda()
+    variables = {
+        "TALLY": scaled.start_tally(scene.ledger, "reports", mq.namespace),
+        "WORK_MILLIS": 50,
+        "GANTRY_USER": user["username"],
+        "GANTRY_PASSWORD": user["password"],
+    }
+    command = java_client("grpc", grpc, "Worker")
+    scaled.deploy_workers(mq.namespace, "reports", managed.state["clients"], command, variables, 0 if scene.has_keda else 1)
+    scaling = {"topics": ["reports"], "target": {"name": "reports"}, "maxReplicas": 2}
+    mq.put("GantryConsumerGroup", "reports", {"scaling": scaling})
+    if scene.has_keda:
+        mq.wait("ScaledByKeda", kind="Scaling", resource=SCALED)
 
 
 @step("the-earlier-release-carries-traffic")
@@ -201,6 +224,17 @@ def finalize():
     expect(all(level < newest for level, newest in levels()), f"the sets have not kept their level: {levels()}")
     scene.change({"upgrade": {"finalize": managed.state["tag"]}})
     until("the new feature level", lambda: all(level and level == newest for level, newest in levels()), 300, levels, interval=5)
+
+
+@step("a-group-is-scaled-by-its-rate")
+def scale_by_rate():
+    """One consumer keeps up with `reports`, so only the arrivals can ask for another."""
+    if not scene.has_keda:
+        raise Skip("KEDA is not built here: tools/cluster/install keda")
+    stream = scene.ledger.streams["reports"]
+    scene.edit({"scaling": {"ratePerReplica": 0.5}}, SCALED)
+    until("two consumers", lambda: len(set(list(stream.got.values())[-20:])) == 2, 300, lambda: scene.status(SCALED), interval=2)
+    until("arrivals in the status", lambda: scene.status(SCALED).get("arrivalsPerSecond"), 300, interval=5)
 
 
 @step("a-set-is-added")

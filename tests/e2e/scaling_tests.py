@@ -2,20 +2,21 @@
 """Consumers that come and go with the lag of their group, by a real KEDA."""
 import json
 import subprocess
-import tempfile
 import threading
 import time
 
 from client_lines import ClientLines
 from fault_tests import namespaced
-from harness import client_image, cluster, outside, release
+from harness import client_image, outside, release
 from harness.killer import operator_killed_at_every_step
 from harness.load import until
+from harness.scaled import OPERATOR, bring_keda, wait_for_lag
 from harness.shell import environment, kubectl, run, say
 from operator_tests import SAMPLES, apply, wait_for_reason
 from page import example
 from rpc.client import Client, ok
-from suite import Skip, expect, test
+from scaling_rule_tests import create_scaler_certificate
+from suite import expect, test
 
 TOPIC, QUEUES = "waves", 8
 RESOURCE = "waves"
@@ -23,7 +24,6 @@ APP = "waves-app"
 WORK_MS = 2000  # on one message, with 20 threads in each consumer
 WAVE = 500
 STEADY_SECONDS = 45  # HPA looks three times
-OPERATOR = f"{release.NAME}-gantry-operator"
 CONSUMERS = 5
 PAGE_APP, PAGE_TOPIC, PAGE_RESOURCE = "billing-app", "orders", "billing"
 
@@ -90,20 +90,9 @@ def upgrade(values):
     release.helm("upgrade", release.NAME, release.CHART, *release.settings, "--values", "-", text_in=values)
 
 
-def bring_keda():
-    if not cluster.bring_keda():
-        raise Skip("KEDA is not built here: tools/cluster/install keda")
-
-
 def encrypt():
     """KEDA talks TLS with the operator from here on."""
-    with tempfile.TemporaryDirectory() as directory:
-        paths = {name: f"{directory}/{name}" for name in ("tls.crt", "tls.key")}
-        run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-            "-subj", "/CN=scaler", "-addext", f"subjectAltName=DNS:{OPERATOR}.{release.NAMESPACE}.svc.cluster.local",
-            "-keyout", paths["tls.key"], "-out", paths["tls.crt"])
-        namespaced("create", "secret", "generic", "mq-scaler-tls", f"--from-file=ca.crt={paths['tls.crt']}",
-                   *(f"--from-file={name}={path}" for name, path in paths.items()))
+    create_scaler_certificate()
     upgrade(example("docs/guide/autoscaling.md", "tlsSecret"))
     namespaced("rollout", "status", f"deployment/{OPERATOR}", "--timeout=60s")
     until("the ScaledObject to name the certificate",
@@ -133,15 +122,6 @@ def scaled_group_of_grpc_clients(name, topic, group):
     until("the group to be set up", lambda: any(c["type"] == "Scaling" and c["reason"] != "NoStartOffsets" for c in release.get(
         "gantryconsumergroup", name).get("status", {}).get("conditions", ())))
     return Client(release.get("service", f"{release.NAME}-gantry-grpc")["spec"]["clusterIP"] + ":8081")
-
-
-def wait_for_lag(name, **wanted):
-    """In the numbers that KEDA gets."""
-    path = f"/api/v1/namespaces/{release.NAMESPACE}/services/{OPERATOR}:5560/proxy/v1/groups/{name}/lag"
-
-    def said():
-        return json.loads(kubectl("get", "--raw", path, check=False).stdout or "{}")
-    until(f"a lag of {wanted}", lambda: wanted.items() <= said().items(), detail=said)
 
 
 @test("scaling.counts-what-grpc-consumers-have-not-acknowledged")

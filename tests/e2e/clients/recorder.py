@@ -21,12 +21,12 @@ ROUTE, MAKE_TOPIC, SEND = 105, 17, 310
 
 
 def master(namesrv, topic):
-    """The address of whoever leads, or None."""
+    """The address of the leader of the first broker set, or None."""
     with connect(namesrv, TIMEOUT) as connection:
         answer = connection.call(ROUTE, {"topic": topic})
     if answer.code != 0:
         return None
-    brokers = remoting.lenient_json(answer.body)["brokerDatas"]
+    brokers = sorted(remoting.lenient_json(answer.body)["brokerDatas"], key=lambda broker: broker["brokerName"])
     return brokers[0]["brokerAddrs"].get("0") if brokers else None
 
 
@@ -44,15 +44,16 @@ class Sender:
         self.namesrv, self.topic = namesrv, topic
         self.connection = None
 
-    def send(self, queue, body):
+    def send(self, queue, body, message_group=None):
         """One line about what became of it."""
+        properties = f"__SHARDINGKEY\x01{message_group}\x02" if message_group else ""
         try:
             if self.connection is None:
                 address = master(self.namesrv, self.topic)
                 if address is None:
                     return "REFUSED the route has no master"
                 self.connection = connect(address, TIMEOUT)
-            answer = self.connection.call(SEND, send_ext(self.topic, queue), body.encode())
+            answer = self.connection.call(SEND, send_ext(self.topic, queue, properties), body.encode())
         except (OSError, EOFError) as error:
             self.drop()
             return f"REFUSED {error!r}"

@@ -2,7 +2,7 @@
 """Official clients that send and consume numbered messages all the time, and the record of what became of each.
 
 A client has one or more streams. A stream's bodies are STREAM-0, STREAM-1 and so on, and each is repeated until it is
-acknowledged. The client prints `@@SENT BODY`, `@@FAILED BODY REASON` and `@@GOT BODY`, and ends when its input does.
+acknowledged. The client prints `@@SENT BODY`, `@@FAILED BODY REASON` and `@@GOT BODY [POD]`, and ends when its input does.
 """
 
 import collections
@@ -21,24 +21,24 @@ LINE = re.compile(r"@@(SENT|FAILED|GOT) ([a-z]+)-(\d+) ?(.*)")
 JAVA = ("java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Duser.home=/tmp")
 
 
-def java_client(name, address):
-    return [*JAVA, "-cp", f"/clients/ledger/{name}/classes:/clients/ledger/{name}/jars/*", "ledger.Client", address]
+def java_client(name, address, program="Client"):
+    return [*JAVA, "-cp", f"/clients/ledger/{name}/classes:/clients/ledger/{name}/jars/*", f"ledger.{program}", address]
 
 
 class Stream:
     def __init__(self):
         self.sent, self.failures = 0, []  # the numbers below `sent` are acknowledged
-        self.got, self.duplicates = {}, 0  # `got` has the numbers in the order of their first delivery
+        self.got, self.duplicates = {}, 0  # `got` maps the numbers, in the order of first delivery, to the pod
 
-    def note(self, event, number, reason):
+    def note(self, event, number, detail):
         if event == "SENT":
             self.sent = number + 1
         elif event == "FAILED":
-            self.failures.append(reason)
+            self.failures.append(detail)
         elif number in self.got:
             self.duplicates += 1
         else:
-            self.got[number] = None
+            self.got[number] = detail
 
     def missing(self, below):
         return [number for number in range(below) if number not in self.got]
@@ -65,6 +65,7 @@ class Ledger:
         process = subprocess.Popen([*in_pod, *command], text=True, env=environment(), **pipes)
         self.clients.append((process, errors))
         threading.Thread(target=self.read, args=(process.stdout,), daemon=True).start()
+        return process
 
     def read(self, lines):
         for line in filter(None, map(LINE.search, lines)):
@@ -97,6 +98,9 @@ class Ledger:
     def audit(self, seconds=300):
         """Every stream goes on, all that is acknowledged by then arrives, and no key is out of order."""
         self.await_sends(seconds)
+        return self.await_deliveries(seconds)
+
+    def await_deliveries(self, seconds=300):
         sent = self.sent()
 
         def missing():

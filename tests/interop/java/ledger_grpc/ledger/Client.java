@@ -10,7 +10,7 @@ import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
-/** ENDPOINTS: plain and FIFO messages over gRPC. */
+/** ENDPOINTS: plain and FIFO messages over gRPC. Workers consume `reports`. */
 public final class Client {
   public static void main(String[] arguments) throws Exception {
     ClientServiceProvider provider = ClientServiceProvider.loadService();
@@ -27,8 +27,10 @@ public final class Client {
             return ConsumeResult.SUCCESS;
           }).build();
     }
-    Producer producer = provider.newProducerBuilder().setClientConfiguration(configuration).setTopics("events", "shipments").build();
-    Streams.produce("events", (number, body) -> producer.send(provider.newMessageBuilder().setTopic("events").setBody(body).build()));
+    Producer producer = provider.newProducerBuilder().setClientConfiguration(configuration).setTopics("events", "reports", "shipments").build();
+    for (String topic : new String[] {"events", "reports"}) {
+      Streams.produce(topic, (number, body) -> producer.send(provider.newMessageBuilder().setTopic(topic).setBody(body).build()));
+    }
     Streams.produce("shipments", (number, body) -> producer.send(
         provider.newMessageBuilder().setTopic("shipments").setMessageGroup("key" + number % Streams.KEYS).setBody(body).build()));
     Streams.endWithInput();
