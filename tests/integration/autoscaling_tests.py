@@ -143,14 +143,14 @@ def scale(context):
     def lags():
         return [float(lag) for lag in re.findall(r"^gantry_operator_group_lag_messages\{.*\} (\S+)", sets.page("/metrics"), re.M)]
 
-    until("all groups", lambda: len(lags()) == len(groups), 120)
     until("their start offsets", lambda: sets.object("scaledobjects", max(groups)), 600)
     for group in groups:
         for leader in leaders.values():
             leader.send(group, "one")
+    sets.start("abcdef")
     began = time.monotonic()
     until("every set's message", lambda: lags() == [6] * len(groups), 120)
-    print(f"all lags were current {time.monotonic() - began:.2f} s after the last message")
+    print(f"a new operator has read all groups on all sets after {time.monotonic() - began:.2f} s")
 
 
 @test("upgrade.a-group-scales-by-lag-on-an-earlier-leader")
