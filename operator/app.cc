@@ -148,6 +148,9 @@ Result<void> OperatorApp::Impl::start_http() {
   });
   http_->get("/v1/groups/{name}/lag",
              [this](const http::Request& request) { return lag(request.params.at("name")); });
+  http_->get("/v1/groups/{namespace}/{name}/lag", [this](const http::Request& request) {
+    return lag(request.params.at("namespace") + "/" + request.params.at("name"));
+  });
   const auto port = http_->listen(config_.http_address, config_.http_port);
   if (!port) {
     return make_error(port.error().code, port.error().message + " (keys httpAddress, httpPort)");

@@ -41,19 +41,19 @@ std::optional<ScalingSpec> scaling_of(const Json& spec) {
   text("/target/apiVersion", scaling.target_api_version);
   text("/target/kind", scaling.target_kind);
   text("/target/name", scaling.target);
-  const auto number = [&](const char* pointer, std::int64_t& value) {
-    value = number_at(given, pointer).value_or(value);
+  // An earlier CRD has no upper bounds. One number beyond 32 bits would keep KEDA from reading any
+  // ScaledObject, and Kubernetes computes with thousandths of the target.
+  const auto number = [&](const char* pointer, std::int64_t& value, std::int64_t least,
+                          std::int64_t most = INT32_MAX) {
+    value = std::clamp(number_at(given, pointer).value_or(value), least, most);
   };
-  number("/lagPerReplica", scaling.lag_per_replica);
-  number("/minReplicas", scaling.replicas_min);
-  number("/maxReplicas", scaling.replicas_max);
-  number("/idleSeconds", scaling.idle_s);
-  number("/maxWaitSeconds", scaling.wait_max_s);
+  number("/lagPerReplica", scaling.lag_per_replica, 1, 1'000'000'000'000);
+  number("/minReplicas", scaling.replicas_min, 0);
+  number("/maxReplicas", scaling.replicas_max, 1);
+  number("/idleSeconds", scaling.idle_s, 0);
+  number("/maxWaitSeconds", scaling.wait_max_s, 1);
   if (const Json& rate = value_at(given, "/ratePerReplica"); rate.is_number() && rate > 0)
     scaling.rate_per_replica = rate.get<double>();
-  // The CRD has the same bounds.
-  scaling.lag_per_replica = std::max<std::int64_t>(scaling.lag_per_replica, 1);
-  scaling.wait_max_s = std::max<std::int64_t>(scaling.wait_max_s, 1);
   return scaling;
 }
 

@@ -96,7 +96,7 @@ def installer():
 
 @test("managed.other-namespaces-get-the-same-rights-in-both-charts")
 def tenants():
-    objects = helm.template("--set", "security.enabled=true,allowedNamespaces={team}")
+    objects = helm.template("--set", "security.enabled=true,allowedNamespaces={team},operator.scaler.tlsSecret=tls")
     (role,) = (each for each in helm.select(objects, "Role") if each["metadata"].get("namespace") == "team")
     expect(rights(role) == operator_role("tenant"), rights(role) ^ operator_role("tenant"))
     expect("ClusterRole" not in kinds(objects), "a ClusterRole by default")

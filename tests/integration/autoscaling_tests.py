@@ -16,9 +16,9 @@ from rpc.client import Client, ok
 
 
 class Scaled(Sets):
-    def start(self, names):
+    def start(self, names, *settings):
         self.port = free_port()
-        self.start_operator(names, f"httpPort={self.port}", "scalerAddress=operator:5561")
+        self.start_operator(names, f"httpPort={self.port}", "scalerAddress=operator:5561", *settings)
 
     def object(self, plural, name):
         return self.api.objects.get((plural, self.api.NAMESPACE, name), {})
@@ -79,6 +79,17 @@ def beyond_queues(context):
     sets.expect("workers", wantedReplicas=20, limitedBy="MaxReplicas")
     trigger = sets.object("scaledobjects", "workers")
     until("KEDA's new target", lambda: trigger["spec"]["triggers"][0]["metadata"]["lagPerReplica"] == "1")
+
+
+@test("autoscaling.a-group-in-another-namespace-has-a-page")
+def other_namespace(context):
+    sets = Scaled(context, "a")
+    sets.tool("topic", "create", "jobs")
+    sets.start("a", "allowedNamespaces=team")
+    scaling = {"topics": ["jobs"], "target": {"name": "app"}, "maxReplicas": 2}
+    sets.api.put(("gantryconsumergroups", "team", "workers"), {"spec": {"cluster": f"{sets.api.NAMESPACE}/mq", "scaling": scaling}})
+    sets.fill("a", "jobs", 3)
+    sets.expect("team/workers", messages=3)
 
 
 @test("autoscaling.consumers-that-keep-up-are-kept")

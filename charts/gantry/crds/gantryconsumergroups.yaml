@@ -135,16 +135,19 @@ spec:
                     lagPerReplica:
                       type: integer
                       minimum: 1
+                      maximum: 1000000000000
                       default: 1000
                       description: Without ratePerReplica, the target consumer lag per replica, in messages.
-                    minReplicas: {type: integer, minimum: 0, default: 0}
+                    minReplicas: {type: integer, minimum: 0, maximum: 2147483647, default: 0}
                     maxReplicas:
                       type: integer
                       minimum: 1
+                      maximum: 2147483647
                       description: Maximum number of replicas. Pull consumers and ordered groups are also limited by the queues of the largest topic.
                     idleSeconds:
                       type: integer
                       minimum: 0
+                      maximum: 2147483647
                       default: 300
                       description: Seconds without lag or deliveries before the workload is scaled to zero.
                 quota:

@@ -39,6 +39,17 @@ TEST(ScalingSpec, BecomesAScaledObjectThatAsksTheOperator) {
   EXPECT_EQ(object["metadata"]["ownerReferences"][0]["uid"], "u");
 }
 
+TEST(ScalingSpec, GivesKedaOnlyNumbersThatItCanRead) {
+  const Json huge{{"lagPerReplica", INT64_MAX},
+                  {"minReplicas", INT64_MAX},
+                  {"maxReplicas", INT64_MAX},
+                  {"idleSeconds", INT64_MAX}};
+  Json spec = scaled_object({}, scaling_of({{"scaling", huge}}).value(), {})["spec"];
+  for (const char* field : {"minReplicaCount", "maxReplicaCount", "cooldownPeriod"})
+    EXPECT_EQ(spec[field], INT32_MAX) << field;
+  EXPECT_EQ(spec["triggers"][0]["metadata"]["lagPerReplica"], "1000000000000");
+}
+
 TEST(ScalingSpec, TellsKedaHowToCheckTheOperator) {
   const CustomResource resource{.name = "billing", .uid = "u"};
   const ScalerAccess access{.address = "op:1", .encrypted = true, .ca_secret = "tls"};
