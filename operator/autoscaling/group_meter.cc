@@ -28,12 +28,15 @@ std::optional<Growth> growth_between(const GroupLoad& before, const GroupLoad& a
   const std::int64_t ready = after.ready - before.ready, lag = after.lag - before.lag;
   const std::int64_t delivered = after.delivered - before.delivered;
   const std::int64_t stored = after.stored - before.stored;
-  if (delivered < 0 || ready > stored || ready + delivered < 0) return std::nullopt;
-  // Each is an upper bound. The first also counts what is pulled again after a rebalance, and the
-  // second what the filter rejects.
-  const std::int64_t finished =
-      std::min(delivered - (after.redelivered - before.redelivered) - (lag - ready), stored - lag);
-  return Growth{ready + delivered, std::max<std::int64_t>(finished, 0)};
+  const std::int64_t repeated = after.redelivered - before.redelivered;
+  // A pop that repeats is work. What is pulled again after a rebalance only changes its buffer, and
+  // counting it would make each new replica ask for the next one.
+  const std::int64_t rewound = after.shares_queues == true ? 0 : repeated;
+  const std::int64_t arrivals = std::min(ready + delivered - rewound, stored + repeated - rewound);
+  if (delivered < 0 || ready - rewound > stored || arrivals < 0) return std::nullopt;
+  // Each is an upper bound. The second also counts what the filter rejects.
+  const std::int64_t finished = std::min(delivered - repeated - (lag - ready), stored - lag);
+  return Growth{arrivals, std::max<std::int64_t>(finished, 0)};
 }
 
 // Keeps `since_us` set to the time from which a condition has held, and returns its duration.
@@ -88,8 +91,8 @@ void GroupMeter::add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& 
     consumer_seconds += static_cast<double>(interval.consumers * interval.length_us) / kSecondUs;
   }
   group.has_history = group.has_history && sum.length_us >= kWindowUs / 2;
-  if (sum.length_us == 0) return;
-  const double seconds = static_cast<double>(sum.length_us) / kSecondUs;
+  // A burst in the first few seconds of samples is no lasting rate.
+  const double seconds = static_cast<double>(std::max(sum.length_us, kWindowUs / 2)) / kSecondUs;
   if (group.arrivals) *group.arrivals += static_cast<double>(sum.arrivals) / seconds;
   finished += static_cast<double>(sum.finished) / seconds;
   if (consumer_seconds > 0) per_consumer += static_cast<double>(sum.finished) / consumer_seconds;
@@ -133,14 +136,21 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
   }
   group.missing = fmt::format("{}", fmt::join(missing, "; "));
   if (!is_counted && !missing.empty()) return make_error(ErrorCode::kUnavailable, group.missing);
+  // A consumer that is not a replica would otherwise raise the count at every step.
+  const std::pair gaps(!missing.empty(), !group.arrivals || !group.has_history);
+  if (std::exchange(gaps_, gaps) != gaps)
+    consumers_before_gap_ = std::max(consumers_, group.consumers);
+  group.kept_consumers = std::min(group.consumers, consumers_before_gap_);
   consumers_ = group.consumers;
   if (!queues.empty()) group.queues = std::ranges::max(queues);
   group.shares_queues = is_shared && !is_exclusive;
   group.was_just_served = served_us_ && now_us - *served_us_ <= kIntervalUs;
   const bool has_work = group.arrivals && group.lag > 0 && group.consumers > 0;
   group.stalled_s = duration_of(has_work, stalled_since_us_, now_us) / kSecondUs;
-  const bool has_backlog = has_work && static_cast<double>(group.lag) > kBacklogSeconds * finished;
-  if (duration_of(has_backlog, backlog_since_us_, now_us) >= kWindowUs && per_consumer > 0)
+  const bool has_backlog = has_work && !group.is_throttled && finished > 0 &&
+                           static_cast<double>(group.lag) > kBacklogSeconds * finished;
+  const bool has_just_finished = group.stalled_s * kSecondUs <= kIntervalUs;
+  if (duration_of(has_backlog, backlog_since_us_, now_us) >= kWindowUs && has_just_finished)
     observed_rate_ = per_consumer;
   group.observed_rate = observed_rate_;
   return group;

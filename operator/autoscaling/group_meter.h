@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "base/result.h"
 #include "operator/autoscaling/wanted_replicas.h"
@@ -50,7 +51,8 @@ class GroupMeter {
                         double& finished, double& per_consumer);
 
   std::map<std::string, OnSet> sets_;
-  std::int64_t consumers_ = 0;
+  std::int64_t consumers_ = 0, consumers_before_gap_ = 0;
+  std::pair<bool, bool> gaps_;  // whether a set is missing, and whether samples are
   std::optional<std::int64_t> first_us_, served_us_;
   std::optional<std::int64_t> stalled_since_us_, backlog_since_us_;
   std::optional<double> observed_rate_;

@@ -29,6 +29,7 @@ constexpr const char* kKedaRefuses = "KedaRefuses";
 constexpr const char* kKedaPaused = "KedaPaused";
 constexpr const char* kWaitingForKeda = "WaitingForKeda";
 constexpr const char* kAutoscalerFails = "AutoscalerFails";
+constexpr const char* kNoStartOffsets = "NoStartOffsets";
 constexpr const char* kLagUnknown = "LagUnknown";
 constexpr const char* kSetMissing = "SetMissing";
 constexpr std::int64_t kStarvedMaxUs = 60'000'000;  // KEDA polls every 30 s
@@ -129,18 +130,21 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
     return besides;
   }
   const bool first = !flag_at(resource.status, "/started").value_or(false);
-  if (const auto stored = store_starts(group, *scaling, sets, first); !stored) {
-    besides.settled = false;
-    if (!first) besides.more[kStarted] = true;
-    besides.conditions = {
-        not_scaling("NoStartOffsets", Cause::kCannotScale, stored.error().message)};
-    return besides;
-  }
+  const auto stored = store_starts(group, *scaling, sets, first);
+  const auto no_starts = [&] {
+    return not_scaling(kNoStartOffsets, Cause::kCannotScale, stored.error().message);
+  };
+  if (!stored && first) return {.conditions = {no_starts()}, .settled = false};
   besides.more = figures_for_status(resource, entry);
   besides.more.update({{kStarted, true}, {kScaledObject, resource.name}});
   Condition scales = ask_keda(resource, *scaling, entry && entry->figures.lag > 0, stop);
-  if (scales.status == Truth::kYes && entry && !entry->problem.empty()) {
+  // KEDA and the autoscaler report a failing scaler as their own failure.
+  const bool may_scale = scales.status == Truth::kYes || scales.reason == kKedaRefuses ||
+                         scales.reason == kAutoscalerFails;
+  if (may_scale && entry && !entry->problem.empty()) {
     scales = not_scaling(kLagUnknown, Cause::kCannotScale, entry->problem);
+  } else if (scales.status == Truth::kYes && !stored) {
+    scales = no_starts();
   } else if (scales.status == Truth::kYes && entry && !entry->figures.missing.empty()) {
     scales.reason = kSetMissing;
     scales.message += ", but removes none for now: " + entry->figures.missing;
@@ -148,7 +152,7 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
   // KEDA's objects are not watched, so states that it may leave by itself are polled.
   constexpr std::array<std::string_view, 5> kPassing{kKedaRefuses, kWaitingForKeda,
                                                      kAutoscalerFails, kLagUnknown, kSetMissing};
-  besides.settled = entry && std::ranges::count(kPassing, scales.reason) == 0;
+  besides.settled = entry && stored && std::ranges::count(kPassing, scales.reason) == 0;
   besides.conditions = {std::move(scales)};
   return besides;
 }

@@ -53,11 +53,12 @@ WantedReplicas wanted_replicas(const ScalingSpec& spec, const GroupFigures& grou
   // Incomplete figures are too low, so they must not remove a consumer.
   const bool is_partial = !group.missing.empty();
   if (is_partial || (spec.rate_per_replica && !(group.arrivals && group.has_history)))
-    wanted.demand = std::max(wanted.demand, real(group.consumers));
+    wanted.demand = std::max(wanted.demand, real(group.kept_consumers));
   if (wanted.demand > real(spec.replicas_max)) wanted.limited_by = kMaxReplicas;
   wanted.replicas = std::max<std::int64_t>(
       spec.replicas_min, std::llround(std::min(std::ceil(wanted.demand), real(spec.replicas_max))));
-  wanted.is_active = group.lag > 0 || group.was_just_served || (is_partial && group.consumers > 0);
+  wanted.is_active =
+      group.lag > 0 || group.was_just_served || (is_partial && group.kept_consumers > 0);
   return wanted;
 }
 

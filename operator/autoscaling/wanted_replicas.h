@@ -17,6 +17,7 @@ struct GroupFigures {
   std::int64_t queues = 0;           // the readable queues of the largest topic
   std::optional<std::int64_t> lite_topics{};  // those with lag, if the group consumes lite topics
   std::int64_t consumers = 0;
+  std::int64_t kept_consumers = 0;  // no more than were online when the figures became incomplete
   bool shares_queues = false;
   bool is_throttled = false;
   bool broadcasts = false;

@@ -368,8 +368,7 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
   } else {
     settled_ = false;
     conclude(Truth::kNo, "BrokerUnavailable", numbered(Cause::kNoLeader, problems));
-    if (!kind_.outlasts_outages() || !is_owner(claim) || resource.dry_run || cluster.dry_run)
-      return judgement;
+    if (!kind_.outlasts_outages() || resource.dry_run || cluster.dry_run) return judgement;
   }
   ManagedKind::Besides besides = kind_.look_after(resource, claim.name, sets_, stop);
   if (!besides.unfinished.empty()) conclude(Truth::kNo, kMoving, besides.unfinished);

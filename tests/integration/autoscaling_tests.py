@@ -134,9 +134,14 @@ def set_down(context):
     assert sets.scaling("on-a").startswith("ScaledByKeda")
     sets.declare("everywhere", "everywhere", maxReplicas=33)
     until("the edit", lambda: sets.object("scaledobjects", "everywhere")["spec"]["maxReplicaCount"] == 33)
+    sets.declare("new", "on-a")
+    until("a new group to wait", lambda: re.match(r"NoStartOffsets: .*\bb\b", sets.scaling("new")), 60)
     sets.groups["b"].start()
     sets.expect("on-b", messages=0)
     until("the set's return", lambda: sets.scaling("everywhere").startswith("ScaledByKeda"), 60)
+    sets.declare("on-a", "on-a", topics=["on-a", "misspelled"], maxReplicas=2)
+    until("the typo", lambda: "misspelled" in sets.scaling("on-a"), 60)
+    assert sets.object("scaledobjects", "on-a")["spec"]["maxReplicaCount"] == 2
 
 
 @test("autoscaling-scale.five-hundred-groups-on-six-sets")

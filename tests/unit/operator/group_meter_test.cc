@@ -103,6 +103,45 @@ TEST_F(GroupMeterTest, DeliveringTheSameMessagesAgainIsNoProgress) {
   EXPECT_LT(run(5, [] {}).stalled_s, 5);
 }
 
+TEST_F(GroupMeterTest, RepeatedPopsAreArrivalsButRebalancesAreNot) {
+  a.lag = a.delivered = 1000;  // all are buffered
+  keep_up(71);
+  a.ready += 1000;
+  a.redelivered += 1000;
+  EXPECT_EQ(keep_up(5).arrivals, 20);
+  a.ready -= 1000;
+  a.delivered += 1000;
+  EXPECT_EQ(keep_up(5).arrivals, 20);
+  a.shares_queues = true;
+  a.delivered += 60;
+  a.redelivered += 60;
+  EXPECT_EQ(keep_up(5).arrivals, 21);
+}
+
+TEST_F(GroupMeterTest, AGapKeepsOnlyTheConsumersFromBeforeIt) {
+  keep_up(70);
+  is_b_silent = true;
+  meter.note_silence("b", "b is down");
+  EXPECT_EQ(keep_up(1).kept_consumers, 3);
+  a.consumers = 4;
+  EXPECT_EQ(keep_up(1).kept_consumers, 3);
+  a.consumers = 2;
+  EXPECT_EQ(keep_up(1).kept_consumers, 2);
+}
+
+TEST_F(GroupMeterTest, ObservesNoRateWhileThrottledOrStalled) {
+  a = {.lag = 100'000, .ready = 100'000, .queues = {4}, .consumers = 2, .is_throttled = true};
+  const auto works = [&] {
+    a.delivered += 20;
+    a.ready = a.lag -= 20;
+  };
+  EXPECT_FALSE(run(121, works).observed_rate);
+  a.is_throttled = false;
+  EXPECT_EQ(run(70, works).observed_rate, 10);
+  EXPECT_NEAR(run(200, [] {}).observed_rate.value(), 10, 1);
+  EXPECT_NEAR(run(10, works).observed_rate.value(), 10, 1);
+}
+
 TEST_F(GroupMeterTest, SharesQueuesOnlyIfNoSetDisagrees) {
   EXPECT_FALSE(keep_up(1).shares_queues);
   a.shares_queues = true;

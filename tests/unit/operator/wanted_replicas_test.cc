@@ -88,7 +88,7 @@ TEST_F(WantedReplicasTest, PullConsumersGetEqualSharesOfTheQueues) {
 }
 
 TEST_F(WantedReplicasTest, IncompleteFiguresRemoveNoConsumer) {
-  group = {.arrivals = 0, .queues = 8, .consumers = 5};
+  group = {.arrivals = 0, .queues = 8, .consumers = 6, .kept_consumers = 5};
   EXPECT_EQ(wanted(), is(5));
   EXPECT_FALSE(wanted_replicas(spec, group).is_active);
   group.has_history = true;
