@@ -71,6 +71,9 @@ Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
                 {{"scalerAddress", scaler.address},
                  {kGroupMetadata, scaling_key(resource)},
                  {kTargetMetadata, std::to_string(scaling.lag_per_replica)}}}};
+  // This is the default. But without any behavior, a group that wakes up returns to the highest
+  // count of the last five minutes.
+  const Json behavior{{"scaleUp", {{"stabilizationWindowSeconds", 0}}}};
   if (scaler.encrypted) trigger["metadata"]["enableTLS"] = "true";
   if (!scaler.ca_secret.empty()) trigger["authenticationRef"] = {{"name", resource.name}};
   return {{"apiVersion", kScaledObjectGroup},
@@ -86,6 +89,7 @@ Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
             {"cooldownPeriod", scaling.idle_s},
             // KEDA notes activity only when it polls, and counts the idle time from then.
             {"pollingInterval", std::clamp<std::int64_t>(scaling.idle_s / 3, 1, 30)},
+            {"advanced", {{"horizontalPodAutoscalerConfig", {{"behavior", behavior}}}}},
             {"triggers", Json::array({std::move(trigger)})}}}};
 }
 

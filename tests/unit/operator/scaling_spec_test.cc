@@ -31,6 +31,8 @@ TEST(ScalingSpec, BecomesAScaledObjectThatAsksTheOperator) {
             (Json{{"apiVersion", "apps/v1"}, {"kind", "Deployment"}, {"name", "billing-app"}}));
   EXPECT_EQ(object["spec"]["maxReplicaCount"], 8);
   EXPECT_EQ(object["spec"]["pollingInterval"], 30);
+  EXPECT_TRUE(
+      object.contains("/spec/advanced/horizontalPodAutoscalerConfig/behavior"_json_pointer));
   EXPECT_EQ(scaled_object(resource, {.idle_s = 10}, {})["spec"]["pollingInterval"], 3);
   EXPECT_EQ(
       object["spec"]["triggers"][0]["metadata"],
