@@ -84,7 +84,7 @@ void Capacity::begin_removal() {
     if (sets.erase(name) == 0) continue;
     sets.empty() ? move(topic) : operator_.place(topic, sets);
   }
-  // The chart closes the set at once. Sends then fail until the producers have another route.
+  // A restart closes the set early. Sends then fail until the producers have another route.
   if (!is_calm() && dice_.one_in(2)) close_last_set();
 }
 
@@ -98,6 +98,7 @@ void Capacity::close_last_set() {
     member.start();
     set.await_health();
   }
+  closed_ms_ = now_ms();
 }
 
 std::string Capacity::continue_removal() {
@@ -106,6 +107,8 @@ std::string Capacity::continue_removal() {
     if (!operator_.is_unused(operator_.closing_set)) return "its topics";
     close_last_set();
   }
+  // As LeavingSets does, because a closed set accepts the sends of producers with an old route.
+  if (now_ms() < closed_ms_ + workload_.settle_ms) return "producers to stop";
   client::Reasons left = operator_.what_holds_closing_set();
   // A set stays for good if a group no longer subscribes to its retries or dead letters there.
   const auto is_abandoned = [](const std::string& why) {

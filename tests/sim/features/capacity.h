@@ -36,7 +36,7 @@ class Capacity {
   const StartConsumers start_consumers_;
   Operator operator_{cluster_, workload_, ledger_, admin_};
   Dice dice_ = dice_for("capacity");
-  std::int64_t next_change_ms_ = 0;
+  std::int64_t next_change_ms_ = 0, closed_ms_ = 0;
 };
 
 }  // namespace gantry::featuresim
