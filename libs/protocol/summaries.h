@@ -58,7 +58,8 @@ struct GroupSummary {
 struct GroupLoad {
   std::int64_t lag = 0;
   std::int64_t ready = 0;  // the part of `lag` that has not been delivered
-  // Counters that only grow within a term. `redelivered` is the part of `delivered` that was popped
+  // Counters that grow within a term, unless a topic or the group is deleted. `redelivered` is the
+  // part of `delivered` that was popped again, or that a pull from an earlier offset has made ready
   // again. `stored` counts all messages of these topics, also those that the filter rejects.
   std::int64_t delivered = 0, redelivered = 0, stored = 0;
   std::vector<std::int32_t> queues{};  // the readable queues of each requested topic
