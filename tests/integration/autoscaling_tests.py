@@ -87,7 +87,8 @@ def other_namespace(context):
     sets.tool("topic", "create", "jobs")
     sets.start("a", "allowedNamespaces=team")
     scaling = {"topics": ["jobs"], "target": {"name": "app"}, "maxReplicas": 2}
-    sets.api.put(("gantryconsumergroups", "team", "workers"), {"spec": {"cluster": f"{sets.api.NAMESPACE}/mq", "scaling": scaling}})
+    spec = {"cluster": f"{sets.api.NAMESPACE}/mq", "scaling": scaling}
+    sets.api.put(("gantryconsumergroups", "team", "workers"), {"spec": spec})
     sets.fill("a", "jobs", 3)
     sets.expect("team/workers", messages=3)
 
