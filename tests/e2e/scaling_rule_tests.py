@@ -116,6 +116,20 @@ def scale_in():
     )
 
 
+@test("scaling.one-message-after-a-burst-starts-one-consumer")
+def after_a_burst():
+    """Kubernetes remembers the burst's replicas for five minutes. It looks twice while the last consumer is idle."""
+    with Application("burst", 1, 500) as app:
+        app.scale(lagPerReplica=10, maxReplicas=3, idleSeconds=30)
+        app.send(100)
+        app.wait_for_replicas(3)
+        app.wait_for_replicas(0, 300)
+        known = len(app.changes)
+        app.wake()
+        app.wait_for_replicas(0)
+        expect([count for _, count in app.changes[known:]] == [1, 0], app.describe())
+
+
 @contextlib.contextmanager
 def set_down(broker_set):
     """Its pods end, and their successors find no node."""
