@@ -6,6 +6,7 @@ import re
 import time
 import urllib.error
 import urllib.request
+from pathlib import Path
 
 from harness.broker import free_port
 from harness.placement import Sets
@@ -13,6 +14,8 @@ from harness.rolling import earlier_binaries
 from harness.runner import test
 from harness.wait import until
 from rpc.client import Client, ok
+
+METRICS_PAGE = Path(__file__).resolve().parents[2] / "docs/operations/metrics.md"
 
 
 class Scaled(Sets):
@@ -77,6 +80,8 @@ def beyond_queues(context):
     sets.expect("in-order", messages=59, wantedReplicas=1, limitedBy="Queues")
     sets.declare("workers", "jobs", lagPerReplica=1)
     sets.expect("workers", wantedReplicas=20, limitedBy="MaxReplicas")
+    documented = re.findall(r"`(gantry_operator_group_\w+)` \| (\w+)", METRICS_PAGE.read_text())
+    assert sorted(re.findall(r"# TYPE (gantry_operator_group_\w+) (\w+)", sets.page("/metrics"))) == sorted(documented) != []
     trigger = sets.object("scaledobjects", "workers")
     until("KEDA's new target", lambda: trigger["spec"]["triggers"][0]["metadata"]["lagPerReplica"] == "1")
 

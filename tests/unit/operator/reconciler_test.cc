@@ -87,7 +87,10 @@ TEST_F(OperatorTest, ExposesWhatIsDocumented) {
   ASSERT_TRUE(page) << page.error().message;
   auto expected =
       gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/operations/metrics.md", "Operator");
-  expected.erase("gantry_operator_group_lag_messages");  // no group scales
+  // No group scales. The integration tests autoscaling.* check these.
+  std::erase_if(expected, [](const auto& entry) {
+    return entry.first.starts_with("gantry_operator_group_");
+  });
   expected.erase("gantry_operator_majority_colocated");  // no broker set is known
   expected.erase("gantry_operator_backup_age_seconds");  // no backups
   std::map<std::string, std::string> exposed;
