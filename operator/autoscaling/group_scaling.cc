@@ -15,6 +15,7 @@
 #include "json/parse.h"
 #include "kube/pods.h"
 #include "kube/service_account.h"
+#include "logging/log.h"
 #include "operator/autoscaling/group_lag.h"
 #include "protocol/topic_placement.h"
 
@@ -236,13 +237,28 @@ kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resour
                                                     const std::stop_token& stop) {
   std::string config_map;
   if (scaling_key(resource) != resource.name) {
-    const Json wanted =
-        ca_config_map(resource, kube::read_small_file(scaler_.ca_file).value_or(""));
-    auto made =
-        kube::Objects(client_, {.kind = "ConfigMap", .plural = "configmaps"}, resource.name_space)
-            .create(wanted.dump(-1, ' ', false, Json::error_handler_t::replace), stop);
-    if (!made && !made.error().is_status(409)) return made;
-    config_map = text_at(wanted, "/metadata/name");
+    // Otherwise KEDA reads a Secret of the scaler's name, which the user may have copied there.
+    const auto use_secret = [&](const std::string& why) {
+      static RateLimit limit(600'000);
+      Logger("operator")
+          .warn(limit, "copy ca.crt of Secret {} to namespace {}, because the operator cannot: {}",
+                scaler_.ca_secret, resource.name_space, why);
+    };
+    if (const auto ca = kube::read_small_file(scaler_.ca_file); !ca) {
+      use_secret(ca.error().message);
+    } else {
+      const Json wanted = ca_config_map(resource, *ca);
+      auto made =
+          kube::Objects(client_, {.kind = "ConfigMap", .plural = "configmaps"}, resource.name_space)
+              .create(wanted.dump(-1, ' ', false, Json::error_handler_t::replace), stop);
+      if (made || made.error().is_status(409)) {
+        config_map = text_at(wanted, "/metadata/name");
+      } else if (made.error().is_status(403)) {
+        use_secret(made.error().describe());  // a Role of an earlier release
+      } else {
+        return made;
+      }
+    }
   }
   return trigger_authentications(client_, resource)
       .apply(resource.name, trigger_authentication(resource, scaler_, config_map).dump(),

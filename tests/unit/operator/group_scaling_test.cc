@@ -168,6 +168,23 @@ TEST_F(GroupScalingTest, RefreshesTheFiguresOnlyNowAndThen) {
   EXPECT_EQ(status, wanted);
 }
 
+TEST_F(GroupScalingTest, ACopiedSecretStillServesIfTheCaCannotBePublished) {
+  cluster = "mq/mq";
+  const auto expect_secret = [&] {
+    EXPECT_EQ(look_after("billing").reason, "WaitingForKeda");
+    Json spec = objects.get("triggerauthentications", "billing")["spec"];
+    EXPECT_EQ(spec["secretTargetRef"][0]["name"], "tls");
+    EXPECT_FALSE(spec.contains("configMapTargetRef"));
+  };
+  expect_secret();  // ca.crt is not mounted
+  mounted.write("ca.crt", "first");
+  api.answer([this](const httplib::Request& request, httplib::Response& response) {
+    if (!request.path.ends_with("/configmaps")) return objects.serve(request, response);
+    response.status = 403;
+  });
+  expect_secret();
+}
+
 TEST_F(GroupScalingTest, AGroupInAnotherNamespaceGetsEachCaInAConfigMap) {
   cluster = "mq/mq";
   for (const char* ca : {"first", "first", "renewed"}) {
