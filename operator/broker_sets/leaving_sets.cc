@@ -188,7 +188,10 @@ std::string LeavingSets::drain(const std::string& broker, bool act) {
 
 // The standby is closed too, so that it does not reopen the set when it takes over.
 std::string LeavingSets::follow_primary(const std::string& broker, bool act, const SiteView& site) {
-  close(own_copy(site, broker), act);
+  if (const std::string problem = close(own_copy(site, broker), act); act && !problem.empty()) {
+    static RateLimit limit(600'000);
+    kLog.warn(limit, "this site's copy of broker set {} is not closed: {}", broker, problem);
+  }
   return records_.why_kept(site, broker);
 }
 
