@@ -10,7 +10,6 @@ from pathlib import Path
 
 from harness.broker import free_port
 from harness.placement import Sets
-from harness.rolling import earlier_binaries
 from harness.runner import test
 from harness.wait import until
 from rpc.client import Client, ok
@@ -177,14 +176,8 @@ def scale(context):
 
 @test("upgrade.a-group-scales-by-lag-on-an-earlier-leader")
 def earlier_leader(context):
-    earlier = earlier_binaries()
     sets = Scaled(context, "ab", "maxFeatureLevel=18")
-    (member,) = sets.groups["a"].members
-    member.kill()
-    member.binaries = earlier
-    member.settings.remove("maxFeatureLevel=18")
-    member.start()
-    until("a to register", lambda: "a" in sets.leaders())
+    sets.roll_back("a")
     sets.tool("topic", "create", "jobs", "--queues", 4)
     sets.start("ab")
     sets.declare("workers", "jobs", ratePerReplica=1000, lagPerReplica=10)

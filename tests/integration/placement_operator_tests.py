@@ -7,7 +7,6 @@ from pathlib import Path
 
 import yaml
 from harness.placement import Sets
-from harness.rolling import earlier_binaries
 from harness.runner import test
 from harness.wait import until
 from page import example
@@ -217,13 +216,8 @@ def scale(context):
 
 @test("upgrade.a-topic-stays-ready-while-an-earlier-leader-cannot-say-whether-it-may-grow")
 def earlier_leader(context):
-    earlier = earlier_binaries()
     sets = Sets(context, "a", "maxFeatureLevel=18")
-    (member,) = sets.groups["a"].members
-    member.kill()
-    member.binaries = earlier
-    member.settings.remove("maxFeatureLevel=18")
-    member.start()
+    sets.roll_back("a")
     sets.start_operator("a")
     sets.apply("orders", queues=2)
     sets.wait("orders")

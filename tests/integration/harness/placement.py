@@ -9,6 +9,7 @@ from harness.broker import free_port
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
+from harness.rolling import earlier_binaries
 from harness.tenants import Session
 from harness.tool import gantry
 from harness.wait import until
@@ -35,6 +36,16 @@ class Sets:
             member.settings.append(f"grpcServerPort={port}")
         group.start()
         self.groups[name] = group
+        until(f"{name} to register", lambda: name in self.leaders())
+
+    def roll_back(self, name):
+        """Restarts a set of one member, which has maxFeatureLevel=18, with the earlier release."""
+        binaries = earlier_binaries()
+        (member,) = self.groups[name].members
+        member.kill()
+        member.binaries = binaries
+        member.settings.remove("maxFeatureLevel=18")
+        member.start()
         until(f"{name} to register", lambda: name in self.leaders())
 
     def leaders(self):
