@@ -17,9 +17,15 @@ gantry_library(NAME cli
     bench/bench_commands.cc
     bench/bench_report.cc
     bench/consume_load.cc
+    bench/grpc_channel.cc
+    bench/grpc_messages.cc
+    bench/grpc_sends.cc
     bench/latency_histogram.cc
+    bench/link.cc
     bench/pop_load.cc
     bench/produce_load.cc
+    bench/receive_load.cc
+    bench/remoting_sends.cc
     bench/replier.cc
     bench/request_load.cc
     cluster/catch_up.cc
@@ -130,8 +136,8 @@ gantry_library(NAME cli
     top/top_view.cc
     up/up_command.cc
   DEPS access backup base bucket errors logging json config http io runtime protocol net client process replog index state storage membership_client
-       filter secrets tier tls broker_app namesrv_app
-  LINK CLI11::CLI11 yaml-cpp)
+       filter grpc_server secrets tier tls broker_app namesrv_app
+  LINK CLI11::CLI11 yaml-cpp ${GANTRY_NGHTTP2} OpenSSL::Crypto)
 if(GANTRY_SANITIZE)
   # Half of a build with sanitizers would go into the option parser and JSON.
   target_compile_options(gantry_cli PRIVATE -O0)

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 #include <utility>
 
 #include "cli/bench/bench_report.h"
 #include "cli/bench/consume_load.h"
 #include "cli/bench/pop_load.h"
 #include "cli/bench/produce_load.h"
+#include "cli/bench/receive_load.h"
 #include "cli/bench/request_load.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
@@ -17,6 +19,8 @@
 #include "cli/common/text.h"
 #include "cli/common/wait.h"
 #include "client/send_request.h"
+#include "net/connection.h"
+#include "process/open_files.h"
 
 namespace gantry::cli {
 namespace {
@@ -30,6 +34,8 @@ constexpr double kDefaultSeconds = 10;
 
 struct BenchOptions {
   std::string topic = kDefaultTopic;
+  std::vector<std::string> topics;  // of `app`
+  std::string grpc;
   std::string size = "1k";
   std::string from = "earliest";
   std::string sql;
@@ -38,6 +44,7 @@ struct BenchOptions {
   std::string deliver_after;
   int connections = 4;
   int threads = 1;
+  int groups = 2;
   int inflight = 32;
   int batch = 32;      // of a pull
   int send_batch = 1;  // of a send
@@ -78,6 +85,16 @@ std::expected<Queues, Failure> writable(Context& context, const std::string& top
   return queues_of(context, topic, client::writable_queues, "writable");
 }
 
+std::expected<Queues, Failure> writable(Context& context, const std::set<std::string>& topics) {
+  Queues all;
+  for (const std::string& topic : topics) {
+    const auto queues = writable(context, topic);
+    if (!queues) return queues;
+    all.insert(all.end(), queues->begin(), queues->end());
+  }
+  return all;
+}
+
 std::expected<Queues, Failure> readable(Context& context, const std::string& topic) {
   return queues_of(context, topic, client::readable_queues, "readable");
 }
@@ -111,7 +128,6 @@ std::expected<ProduceLoadOptions, Failure> produce_options(const Context& contex
     load.deliver_after = *delay;
   }
   load.properties = std::move(*properties);
-  load.topic = options.topic;
   load.body_bytes = *bytes;
   load.threads = options.threads;
   load.connections = options.connections;
@@ -155,10 +171,10 @@ Outcome finish(Context& context, const BenchReport& report) {
 }
 
 // After failures the leader may be another one.
-void follow_route(Context& context, const std::string& topic, const LoadStats& stats,
+void follow_route(Context& context, const std::set<std::string>& topics, const LoadStats& stats,
                   ProduceLoad& load) {
   if (stats.errors == 0) return;
-  if (const auto queues = writable(context, topic)) load.set_queues(*queues);
+  if (const auto queues = writable(context, topics)) load.set_queues(*queues);
 }
 
 // --- produce ---
@@ -175,7 +191,7 @@ Outcome bench_produce(Context& context, const BenchOptions& options) {
       [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
       [&] {
         LoadStats stats = load.take_stats();
-        follow_route(context, options.topic, stats, load);
+        follow_route(context, {options.topic}, stats, load);
         return stats;
       });
   load.finish();
@@ -310,21 +326,16 @@ Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport
               fmt::format("{} messages that were sent have not arrived", format_count(missing)));
 }
 
-Outcome bench_both(Context& context, const BenchOptions& options) {
-  auto load_options = produce_options(context, options);
-  if (!load_options) return std::unexpected(load_options.error());
-  const auto writable_queues = writable(context, options.topic);
-  if (!writable_queues) return std::unexpected(writable_queues.error());
-  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
-  if (!begin) return std::unexpected(begin.error());
-  ConsumeLoadOptions consume = consume_options(context, options);
-  consume.count = 0;
-  consume.mark_prefix = fmt::format("{:08x}-", std::random_device{}());
-  load_options->mark_prefix = consume.mark_prefix;
+// Sends while `consumer` waits. It must get each message `copies` times.
+template <class Consumer>
+Outcome exchange_messages(Context& context, const BenchOptions& options,
+                          const std::set<std::string>& topics, const ProduceLoadOptions& sending,
+                          Consumer& consumer, int copies) {
+  const auto queues = writable(context, topics);
+  if (!queues) return std::unexpected(queues.error());
   BenchReport sent(context, "sent", false);
   BenchReport received(context, "received", options.progress);
-  ConsumeLoad consumer(consume, *begin);
-  ProduceLoad producer(*load_options, *writable_queues);
+  ProduceLoad producer(sending, *queues);
   std::int64_t sent_before = 0;  // in the warm-up
   std::int64_t received_before = 0;
   bool counting = options.warmup <= 0;
@@ -333,7 +344,7 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
       [&](steady_clock::time_point until) { return producer.wait_done(context.env.stop, until); },
       [&] {
         const LoadStats stats = producer.take_stats();
-        follow_route(context, options.topic, stats, producer);
+        follow_route(context, topics, stats, producer);
         LoadStats arrived = consumer.take_stats();
         if (counting) {
           sent.add(stats);
@@ -348,7 +359,7 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
   producer.finish();
   sent.end();
   sent.add(producer.take_stats());
-  const std::int64_t all = sent_before + sent.total().messages;
+  const std::int64_t all = copies * (sent_before + sent.total().messages);
   consumer.wait_count(all, context.env.stop,
                       steady_clock::now() + std::chrono::milliseconds(context.options.timeout_ms));
   received.end();
@@ -356,10 +367,87 @@ Outcome bench_both(Context& context, const BenchOptions& options) {
   return finish_both(context, sent, received, all - received_before - received.total().messages);
 }
 
+std::string new_mark_prefix() { return fmt::format("{:08x}-", std::random_device{}()); }
+
+Outcome bench_both(Context& context, const BenchOptions& options) {
+  auto sending = produce_options(context, options);
+  if (!sending) return std::unexpected(sending.error());
+  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
+  if (!begin) return std::unexpected(begin.error());
+  ConsumeLoadOptions consume = consume_options(context, options);
+  consume.count = 0;
+  consume.mark_prefix = sending->mark_prefix = new_mark_prefix();
+  ConsumeLoad consumer(consume, *begin);
+  return exchange_messages(context, options, {options.topic}, *sending, consumer, 1);
+}
+
+// --- application ---
+
+std::vector<std::string> numbered_groups(std::string_view kind, int count) {
+  std::vector<std::string> groups;
+  groups.reserve(static_cast<std::size_t>(count));
+  for (int i = 1; i <= count; ++i) groups.push_back(fmt::format("GANTRY_BENCH_{}_{}", kind, i));
+  return groups;
+}
+
+Outcome with_push_consumers(Context& context, const BenchOptions& options,
+                            const std::set<std::string>& topics,
+                            const ProduceLoadOptions& sending) {
+  std::vector<ConsumeLoad::Start> all;
+  for (const std::string& topic : topics) {
+    const auto begin = starts(context, topic, {Place::Kind::kLatest, 0}, false);
+    if (!begin) return std::unexpected(begin.error());
+    all.insert(all.end(), begin->begin(), begin->end());
+  }
+  ConsumeLoadOptions consume = consume_options(context, options);
+  consume.count = 0;
+  consume.groups = numbered_groups("PUSH", options.groups);
+  consume.mark_prefix = sending.mark_prefix;
+  ConsumeLoad consumer(consume, all);
+  return exchange_messages(context, options, topics, sending, consumer, options.groups);
+}
+
+Outcome with_grpc_consumers(Context& context, const BenchOptions& options,
+                            const std::set<std::string>& topics,
+                            const ProduceLoadOptions& sending) {
+  const auto queues = writable(context, topics);
+  if (!queues) return std::unexpected(queues.error());
+  ReceiveLoad consumer({.grpc = sending.grpc,
+                        .groups = numbered_groups("GRPC", options.groups),
+                        .mark_prefix = sending.mark_prefix,
+                        .threads = options.threads,
+                        .timeout = sending.timeout},
+                       *queues);
+  consumer.wait_started(context.env.stop);
+  if (const LoadStats stats = consumer.take_stats(); stats.errors > 0) {
+    return fail(ExitCode::kFailed, Cause::kPartlyDone,
+                fmt::format("the gRPC consumers cannot start: {}",
+                            stats.error_kinds.begin()->second.example));
+  }
+  return exchange_messages(context, options, topics, sending, consumer, options.groups);
+}
+
+Outcome bench_application(Context& context, const BenchOptions& options) {
+  auto sending = produce_options(context, options);
+  if (!sending) return std::unexpected(sending.error());
+  process::raise_open_files_limit();
+  sending->is_application = true;
+  sending->mark_prefix = new_mark_prefix();
+  std::set<std::string> topics(options.topics.begin(), options.topics.end());
+  if (topics.empty()) topics.insert(kDefaultTopic);
+  if (options.grpc.empty()) return with_push_consumers(context, options, topics, *sending);
+  if (const auto address = net::parse_host_port(options.grpc); !address) {
+    return bad_usage("--grpc: " + address.error().message);
+  }
+  sending->grpc = {.address = options.grpc,
+                   .layer = context.security().layer,
+                   .user = {.user = context.options.user, .password = context.options.password}};
+  return with_grpc_consumers(context, options, topics, *sending);
+}
+
 // --- command line ---
 
-void add_common(Command command, BenchOptions& options) {
-  command.add_option("topic", options.topic, "Name of the topic").type_name("TOPIC").show_default();
+void add_run(Command command, BenchOptions& options) {
   command.add_option("-c,--count", options.count, "Stop after this many messages").positive();
   command.add_option("-s,--seconds", options.seconds, "Stop after this many seconds").positive();
   command.add_option("--warmup", options.warmup, "Seconds of warm-up to exclude from the results")
@@ -374,8 +462,17 @@ void add_common(Command command, BenchOptions& options) {
                    "Print progress to stderr every second, even if it is not a terminal");
 }
 
-void add_sizes(Command command, BenchOptions& options) {
+void add_common(Command command, BenchOptions& options) {
+  command.add_option("topic", options.topic, "Name of the topic").type_name("TOPIC").show_default();
+  add_run(command, options);
+}
+
+void add_body_size(Command command, BenchOptions& options) {
   command.add_option("--size", options.size, "Message body size").type_name("SIZE").show_default();
+}
+
+void add_sizes(Command command, BenchOptions& options) {
+  add_body_size(command, options);
   command.add_option("--inflight", options.inflight, "Requests in flight per connection")
       .between(1, 10000)
       .show_default();
@@ -472,6 +569,33 @@ void add_both(Command family, Context& context) {
   add_receiving(command, *options);
 }
 
+void add_application(Command family, Context& context) {
+  auto options = std::make_shared<BenchOptions>();
+  options->connections = 100;
+  options->inflight = 1;
+  options->rate = 2000;
+  Command command = add_command(
+      family, context, "app",
+      "Measure synchronous sends to waiting consumers, as applications make them (default: 10 s)",
+      "  gantry bench app orders payments\n"
+      "  gantry bench app orders payments --connections 5000 --warmup 3\n"
+      "  gantry bench app orders --grpc 127.0.0.1:8081 --groups 1\n",
+      [&context, options] { return bench_application(context, *options); });
+  command
+      .add_option("topics", options->topics,
+                  fmt::format("Names of the topics (default: {})", kDefaultTopic))
+      .type_name("TOPIC");
+  add_run(command, *options);
+  add_body_size(command, *options);
+  command.add_option("-r,--rate", options->rate, "Messages per second").positive().show_default();
+  command.add_option("--groups", options->groups, "Consumer groups; each gets every message")
+      .between(1, 1000)
+      .show_default();
+  command.add_option("--grpc", options->grpc, "Send and receive with gRPC, at this address")
+      .type_name("HOST:PORT")
+      .not_empty();
+}
+
 }  // namespace
 
 void add_bench_commands(Command app, Context& context) {
@@ -482,6 +606,7 @@ void add_bench_commands(Command app, Context& context) {
   add_pop(family, context);
   add_request(family, context);
   add_both(family, context);
+  add_application(family, context);
 }
 
 }  // namespace gantry::cli

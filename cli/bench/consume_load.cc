@@ -18,12 +18,16 @@ using std::chrono::steady_clock;
 class ConsumeLoad::Puller {
  public:
   Puller(runtime::Shard& shard, LoadStats& stats, const ConsumeLoadOptions& options,
-         Watched<Progress>& progress, std::vector<Start> queues)
+         Watched<Progress>& progress, client::PullOptions pull, std::vector<Start> queues)
       : mark_prefix_(options.mark_prefix),
         progress_(progress),
         stats_(stats),
         queues_(std::move(queues)),
-        consumer_(shard, {.pull = options.pull, .security = options.security}, events()) {}
+        consumer_(shard,
+                  {.pull = std::move(pull),
+                   .client_id = options.groups.empty() ? "" : "gantry-bench@" + options.mark_prefix,
+                   .security = options.security},
+                  events()) {}
 
   void start() {
     for (const Start& from : queues_) consumer_.add(from.queue, from.offset, from.stop_at);
@@ -75,13 +79,22 @@ class ConsumeLoad::Puller {
 ConsumeLoad::ConsumeLoad(ConsumeLoadOptions options, const std::vector<Start>& queues)
     : options_(std::move(options)),
       progress_(Progress{.messages = 0, .queues_left = queues.size()}) {
+  if (!options_.groups.empty()) {
+    const int groups = static_cast<int>(options_.groups.size());
+    workers_.start("consume", options_.threads, groups, [&](auto& worker, int i) {
+      client::PullOptions pull = options_.pull;
+      pull.group = options_.groups[static_cast<std::size_t>(i)];
+      worker.add(options_, progress_, std::move(pull), queues);
+    });
+    return;
+  }
   const int queue_count = static_cast<int>(queues.size());
   const int connections = std::clamp(options_.connections, 1, queue_count);
   workers_.start("consume", options_.threads, connections, [&](auto& worker, int first) {
     std::vector<Start> own;
     for (int i = first; i < queue_count; i += connections)
       own.push_back(queues[static_cast<std::size_t>(i)]);
-    worker.add(options_, progress_, std::move(own));
+    worker.add(options_, progress_, options_.pull, std::move(own));
   });
 }
 

@@ -22,9 +22,10 @@ struct ConsumeLoadOptions {
   net::ClientSecurity security{};
   client::PullOptions pull;
   int threads = 1;
-  int connections = 4;
-  std::int64_t count = 0;   // done after that many messages; 0: no limit
-  std::string mark_prefix;  // not empty: measures end to end, see arrival_mark.h
+  int connections = 4;              // that share the queues
+  std::vector<std::string> groups;  // if any: instead, each has a push consumer of all queues
+  std::int64_t count = 0;           // done after that many messages; 0: no limit
+  std::string mark_prefix;          // not empty: measures end to end, see arrival_mark.h
 };
 
 class ConsumeLoad {

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/bench/produce_load.h"
 
+#include <fmt/core.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <memory>
 #include <random>
 
 #include "base/clock.h"
 #include "cli/bench/arrival_mark.h"
 #include "cli/bench/load_stats.h"
+#include "cli/bench/send_channel.h"
 #include "client/send_request.h"
-#include "net/remoting_client.h"
-#include "protocol/batch.h"
 #include "protocol/message_id.h"
 #include "runtime/shard.h"
 
@@ -23,7 +24,12 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr std::string_view kLoadGroup = "GANTRY_BENCH_PRODUCER";
+// All senders share the list, in which neighbours belong to different brokers and topics.
+using SharedQueues = std::shared_ptr<const std::vector<QueueAddress>>;
+
+SharedQueues interleaved(std::vector<QueueAddress> queues) {
+  return std::make_shared<std::vector<QueueAddress>>(client::RoundRobin(std::move(queues)).all());
+}
 
 // Printable bytes that do not compress to nothing.
 std::string make_body(std::int64_t bytes, std::uint32_t seed) {
@@ -47,41 +53,33 @@ protocol::UniqueIdGenerator make_ids(std::uint32_t random) {
 class ProduceLoad::Sender {
  public:
   Sender(runtime::Shard& shard, LoadStats& stats, const ProduceLoadOptions& options,
-         Watched<int>& busy, std::int64_t count, std::uint32_t random,
-         std::vector<QueueAddress> queues)
+         Watched<int>& busy, int index, std::uint32_t random, std::string body, SharedQueues queues)
       : shard_(shard),
         options_(options),
         stats_(stats),
         busy_(busy),
-        left_(options.count > 0 ? count : INT64_MAX),
+        left_(options.count > 0 ? count_for_connection(options.count, options.connections, index)
+                                : INT64_MAX),
+        index_(index),
         random_(random),
-        queues_(std::move(queues), random),
-        ids_(make_ids(random)),
-        client_(std::make_unique<net::RemotingClient>(shard, nullptr, options.security)),
+        queues_(std::move(queues)),
+        next_queue_(random),
+        channel_((options.grpc.address.empty() ? make_remoting_sends : make_grpc_sends)(
+            shard, options, make_ids(random))),
         period_(options.rate > 0 ? std::chrono::duration_cast<steady_clock::duration>(
                                        std::chrono::duration<double>(options.connections *
                                                                      options.batch / options.rate))
                                  : steady_clock::duration{}) {
-    message_.topic = options.topic;
-    message_.body = make_body(options.body_bytes, random);
+    message_.body = std::move(body);
     if (!options.mark_prefix.empty()) message_.properties.emplace_back(kArrivalMark, "");
     message_.properties.insert(message_.properties.end(), options.properties.begin(),
                                options.properties.end());
   }
 
-  ~Sender() {
-    // Destroying the client fails the requests in flight; their callbacks must ignore that.
-    ending_ = true;
-    client_.reset();
-  }
-  Sender(const Sender&) = delete;
-  Sender& operator=(const Sender&) = delete;
-
   void start() {
-    // A random phase keeps rate-limited connections from all sending at once.
-    next_due_ = steady_clock::now() + (period_.count() > 0 ? period_ * (random_ % 1000) / 1000
-                                                           : steady_clock::duration{});
-    pump();
+    // The connections take turns, so that together they send at even intervals.
+    next_due_ = steady_clock::now() + period_ / options_.connections * index_;
+    pump(steady_clock::now());
   }
 
   void stop() {
@@ -89,9 +87,7 @@ class ProduceLoad::Sender {
     pause_.reset();
     report_if_idle();
   }
-  void set_queues(std::vector<QueueAddress> queues) {
-    queues_ = client::RoundRobin(std::move(queues), random_);
-  }
+  void set_queues(SharedQueues queues) { queues_ = std::move(queues); }
 
  private:
   void report_if_idle() {
@@ -100,16 +96,15 @@ class ProduceLoad::Sender {
     busy_.change([](int& senders) { --senders; });
   }
 
-  void pump() {
+  void pump(steady_clock::time_point now) {
     report_if_idle();
-    const auto now = steady_clock::now();
     if (now < not_before_) {
       pump_at(not_before_);
       return;
     }
     while (left_ > 0 && inflight_ < options_.inflight) {
       if (period_.count() == 0) {
-        send(steady_clock::now());
+        send(now);
         continue;
       }
       if (next_due_ > now) {
@@ -123,7 +118,7 @@ class ProduceLoad::Sender {
   }
 
   void pump_at(steady_clock::time_point when) {
-    pause_ = shard_.at(when, [this] { pump(); });
+    pause_ = shard_.at(when, [this] { pump(steady_clock::now()); });
   }
 
   void send(steady_clock::time_point begin) {
@@ -133,50 +128,32 @@ class ProduceLoad::Sender {
     if (!options_.mark_prefix.empty()) {
       message_.properties.front().second = arrival_mark(options_.mark_prefix, begin);
     }
-    const QueueAddress& target = queues_.next();
-    client_->call(target.address, request(messages, target.queue), options_.timeout,
-                  [this, begin, messages, queue = target.queue,
-                   address = target.address](Result<protocol::Command> answer) {
-                    on_answer(begin, messages, queue, address, std::move(answer));
-                  });
-  }
-
-  protocol::Command request(std::int64_t messages, const protocol::MessageQueue& queue) {
+    if (options_.is_application) {
+      constexpr unsigned kTags = 4;
+      message_.tag = fmt::format("tag{}", random_() % kTags);
+      message_.keys = {fmt::format("key-{}-{}", index_, random_())};
+    }
     const std::int64_t now_ms = system_clock().wall_ms();
     if (options_.deliver_after.count() > 0) {
       message_.deliver_at_ms = now_ms + options_.deliver_after.count();
     }
-    const auto properties = client::property_text(message_, ids_.next(now_ms));
-    if (options_.batch == 1) {
-      return client::send_request(message_, *properties, queue, kLoadGroup, now_ms);
-    }
-    std::string items;
-    items.reserve(static_cast<std::size_t>(messages) *
-                  (message_.body.size() + 2 * properties->size()));
-    for (std::int64_t i = 0; i < messages; ++i) {
-      const auto own = client::property_text(message_, ids_.next(now_ms));
-      protocol::append_batch_item(items, {message_.flag, message_.body, *own});
-    }
-    return client::send_batch_request(message_, std::move(items), *properties, queue, kLoadGroup,
-                                      now_ms);
+    channel_->send(
+        message_, messages, (*queues_)[next_queue_++ % queues_->size()], now_ms,
+        [this, begin, messages](const Result<void>& sent) { on_answer(begin, messages, sent); });
   }
 
-  void on_answer(steady_clock::time_point begin, std::int64_t messages,
-                 const protocol::MessageQueue& queue, const std::string& address,
-                 Result<protocol::Command> answer) {
-    if (ending_) return;
+  void on_answer(steady_clock::time_point begin, std::int64_t messages, const Result<void>& sent) {
     --inflight_;
-    auto receipt = answer ? client::parse_send_answer(*answer, queue, "broker " + address)
-                          : Result<client::SendReceipt>(std::unexpected(answer.error()));
-    if (receipt) {
-      stats_.latency.record(std::chrono::duration_cast<microseconds>(steady_clock::now() - begin));
+    const auto now = steady_clock::now();
+    if (sent) {
+      stats_.latency.record(std::chrono::duration_cast<microseconds>(now - begin));
       stats_.messages += messages;
       stats_.bytes += messages * options_.body_bytes;
     } else {
-      stats_.count_error(receipt.error().message);
-      not_before_ = steady_clock::now() + kErrorPause;
+      stats_.count_error(sent.error().message);
+      not_before_ = now + kErrorPause;
     }
-    pump();
+    pump(now);
   }
 
   runtime::Shard& shard_;
@@ -184,14 +161,14 @@ class ProduceLoad::Sender {
   LoadStats& stats_;
   Watched<int>& busy_;
   std::int64_t left_;
-  const std::uint32_t random_;
-  client::RoundRobin queues_;
-  protocol::UniqueIdGenerator ids_;
-  std::unique_ptr<net::RemotingClient> client_;
+  const int index_;
+  std::minstd_rand random_;
+  SharedQueues queues_;
+  std::size_t next_queue_;
+  const std::unique_ptr<SendChannel> channel_;
   const steady_clock::duration period_;
   client::OutgoingMessage message_;
   int inflight_ = 0;
-  bool ending_ = false;
   bool reported_ = false;
   steady_clock::time_point next_due_;
   steady_clock::time_point not_before_;
@@ -201,9 +178,10 @@ class ProduceLoad::Sender {
 ProduceLoad::ProduceLoad(ProduceLoadOptions options, std::vector<QueueAddress> queues)
     : options_(std::move(options)), busy_(options_.connections) {
   std::random_device random;
+  const std::string body = make_body(options_.body_bytes, random());
+  const SharedQueues shared = interleaved(std::move(queues));
   workers_.start("produce", options_.threads, options_.connections, [&](auto& worker, int i) {
-    worker.add(options_, busy_, count_for_connection(options_.count, options_.connections, i),
-               random(), queues);
+    worker.add(options_, busy_, i, random(), body, shared);
   });
 }
 
@@ -212,7 +190,8 @@ ProduceLoad::~ProduceLoad() = default;
 LoadStats ProduceLoad::take_stats() { return workers_.take_stats(); }
 
 void ProduceLoad::set_queues(const std::vector<QueueAddress>& queues) {
-  workers_.post_to_all([queues](Sender& sender) { sender.set_queues(queues); });
+  workers_.post_to_all(
+      [shared = interleaved(queues)](Sender& sender) { sender.set_queues(shared); });
 }
 
 void ProduceLoad::finish() {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends messages at a given rate over several connections, each with many requests in flight. Runs
-// on its own shards; the main thread starts it, collects the statistics and stops it.
+// Sends messages at a given rate over several connections, each with a limit of requests in flight.
+// Runs on its own shards; the main thread starts it, collects the statistics and stops it.
 #pragma once
 
 #include <chrono>
@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/bench/grpc_channel.h"
 #include "cli/bench/load_workers.h"
 #include "cli/bench/watched.h"
 #include "client/topic_queues.h"
@@ -19,7 +20,8 @@ namespace gantry::cli {
 
 struct ProduceLoadOptions {
   net::ClientSecurity security{};
-  std::string topic;
+  GrpcEndpoint grpc{};          // with an address: sends go there, and not in batches
+  bool is_application = false;  // messages have a key, a tag and the Java client's header
   std::int64_t body_bytes = 1024;
   int threads = 1;
   int connections = 4;

@@ -6,8 +6,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/answer.h"
 #include "net/remoting_client.h"
 #include "protocol/codes.h"
+#include "protocol/heartbeat.h"
+#include "protocol/request_headers.h"
 #include "runtime/shard.h"
 
 namespace gantry::client {
@@ -19,6 +22,27 @@ using std::chrono::milliseconds;
 // A broker that answers "nothing" faster than this does not hold pulls; it is asked less often.
 constexpr milliseconds kHeldAtLeast{100};
 constexpr milliseconds kNotHeldPause{200};
+constexpr milliseconds kPushHeartbeatPeriod{30'000};
+
+protocol::Command push_request(const PullOptions& options, const protocol::MessageQueue& queue,
+                               std::int64_t offset) {
+  constexpr std::int32_t kCommitAndSuspend = 3, kBytesMax = 256 << 10;
+  const protocol::PullHeader header{
+      .of = {.group = options.group, .queue = {.topic = queue.topic, .queue_id = queue.queue_id}},
+      .offset = offset,
+      .messages_max = options.messages_max,
+      .sys_flag = kCommitAndSuspend,
+      .commit_offset = offset,
+      .suspend_timeout_ms = options.suspend.count(),
+      .subscription = {},
+      .sub_version = 0,
+      .expression_type = options.expression_type,
+      .bytes_max = kBytesMax,
+      .broker_name = queue.broker_name};
+  protocol::Command request = protocol::make_request(protocol::RequestCode::kPullMessage, header);
+  request.language = protocol::Language::kJava;
+  return request;
+}
 
 }  // namespace
 
@@ -31,6 +55,7 @@ PullConsumer::PullConsumer(runtime::Shard& shard, Options options, Events events
 PullConsumer::~PullConsumer() {
   // Its end answers every pull with an error; nobody wants to hear of those.
   events_ = {};
+  heartbeat_.reset();
   for (auto& [name, queue] : queues_) queue.ended = true;
   client_.reset();
 }
@@ -42,7 +67,55 @@ void PullConsumer::add(const QueueAddress& queue, std::int64_t offset,
   if (!fresh) return;
   entry->second.offset = offset;
   entry->second.stop_at = stop_at;
+  entry->second.awaits_heartbeat = is_push();
+  if (is_push()) return send_heartbeats(milliseconds(0));
   pull_later(entry->second, milliseconds(0));
+}
+
+void PullConsumer::send_heartbeats(milliseconds delay) {
+  heartbeat_ = shard_.after(delay, [this] {
+    protocol::ConsumerData consumer;
+    consumer.group_name = options_.pull.group;
+    std::map<std::string, QueueAddress> brokers;
+    for (const auto& [name, queue] : queues_) {
+      brokers.try_emplace(queue.at.address, queue.at);
+      if (std::ranges::find(consumer.subscriptions, name.topic,
+                            &protocol::SubscriptionData::topic) != consumer.subscriptions.end()) {
+        continue;
+      }
+      auto subscription = protocol::build_subscription(name.topic, options_.pull.expression,
+                                                       options_.pull.expression_type);
+      if (!subscription) return on_heartbeat(queue.at, std::unexpected(subscription.error()));
+      consumer.subscriptions.push_back(std::move(*subscription));
+    }
+    protocol::HeartbeatData data;
+    data.client_id = options_.client_id;
+    data.consumers.push_back(std::move(consumer));
+    auto request = protocol::Command::request(protocol::to_int(protocol::RequestCode::kHeartBeat));
+    request.body = data.to_json();
+    for (const auto& [address, broker] : brokers) {
+      client_->call(address, request, options_.answer_timeout,
+                    [this, at = broker](const Result<protocol::Command>& answer) {
+                      if (heartbeat_) on_heartbeat(at, answer);
+                    });
+    }
+    send_heartbeats(kPushHeartbeatPeriod);
+  });
+}
+
+void PullConsumer::on_heartbeat(const QueueAddress& broker,
+                                const Result<protocol::Command>& answer) {
+  const auto joined = answer ? require_success(*answer, "broker " + broker.address)
+                             : Result<void>(std::unexpected(answer.error()));
+  if (!joined) {
+    if (events_.on_error) events_.on_error(broker, joined.error());
+    return send_heartbeats(options_.retry_delay);
+  }
+  for (auto& [name, queue] : queues_) {
+    if (queue.at.address == broker.address && std::exchange(queue.awaits_heartbeat, false)) {
+      pull(queue);
+    }
+  }
 }
 
 void PullConsumer::resume(const protocol::MessageQueue& queue) {
@@ -58,7 +131,8 @@ void PullConsumer::pull_later(Queue& queue, milliseconds delay) {
 void PullConsumer::pull(Queue& queue) {
   if (end_if_done(queue)) return;
   const auto begin = std::chrono::steady_clock::now();
-  client_->call(queue.at.address, pull_request(options_.pull, queue.at.queue, queue.offset),
+  const auto request = is_push() ? push_request : pull_request;
+  client_->call(queue.at.address, request(options_.pull, queue.at.queue, queue.offset),
                 options_.pull.suspend + options_.answer_timeout,
                 [this, &queue, begin](Result<protocol::Command> answer) {
                   if (queue.ended) return;

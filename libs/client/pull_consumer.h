@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pulls from many queues at once with long polling: each queue always has one pull pending, unless
-// the owner pauses the queue. It takes no part in rebalancing and commits no offsets. Lives on one
-// shard, callbacks included.
+// the owner pauses the queue. It takes no part in rebalancing. Only with a `client_id` does it join
+// its group and commit offsets. Lives on one shard, callbacks included.
 #pragma once
 
 #include <chrono>
@@ -51,6 +51,9 @@ class PullConsumer {
 
   struct Options {
     PullOptions pull;
+    // Not empty: pulls like the Java client's push consumer. Each request commits its offset, and
+    // the broker knows the subscription from a heartbeat.
+    std::string client_id{};
     net::ClientSecurity security{};
     std::chrono::milliseconds retry_delay{1000};
     // Beyond the time the broker may hold the pull.
@@ -74,10 +77,14 @@ class PullConsumer {
     QueueAddress at;
     std::int64_t offset = 0;
     std::optional<std::int64_t> stop_at;
+    bool awaits_heartbeat = false;
     bool ended = false;
     std::unique_ptr<runtime::Timer> pause;
   };
 
+  bool is_push() const { return !options_.client_id.empty(); }
+  void send_heartbeats(std::chrono::milliseconds delay);
+  void on_heartbeat(const QueueAddress& broker, const Result<protocol::Command>& answer);
   void pull(Queue& queue);
   void pull_later(Queue& queue, std::chrono::milliseconds delay);
   void on_answer(Queue& queue, Result<protocol::Command> answer, std::chrono::microseconds took);
@@ -88,6 +95,7 @@ class PullConsumer {
   const Options options_;
   Events events_;
   std::map<protocol::MessageQueue, Queue> queues_;
+  std::unique_ptr<runtime::Timer> heartbeat_;
   std::unique_ptr<net::RemotingClient> client_;  // after queues_: its last replies refer to them
 };
 

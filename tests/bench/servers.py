@@ -14,6 +14,9 @@ from wire import ports
 
 # What a broker of Apache RocketMQ is run with, not what makes tests fast.
 MEASURED_JVM = ("-XX:+UseG1GC", "-Xms2g", "-Xmx2g", "-XX:MaxDirectMemorySize=4g")
+# A JVM that is paused between its turns must keep its routes.
+PATIENT_BROKER = ("clientChannelMaxIdleTimeSeconds=86400", "registerBrokerTimeoutMills=86400000")
+PATIENT_NAMESRV = ("serverChannelMaxIdleTimeSeconds=86400", "scanNotActiveBrokerInterval=86400000")
 POLL_SECONDS = 0.002  # starts are measured, too
 
 
@@ -34,10 +37,11 @@ class Apache(target.Apache):
     poll_seconds = POLL_SECONDS
     namesrv_jvm = ("-Xms256m", "-Xmx256m")
     broker_jvm = MEASURED_JVM
+    namesrv_settings = PATIENT_NAMESRV
 
     def __init__(self, work, *settings):
         super().__init__(work)
-        self.settings = ("mappedFileSizeCommitLog=1073741824", *settings)
+        self.settings = ("mappedFileSizeCommitLog=1073741824", *PATIENT_BROKER, *settings)
         self.store = self.work / "store"
 
 

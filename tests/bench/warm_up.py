@@ -7,11 +7,11 @@ import statistics
 import time
 from pathlib import Path
 
-WINDOW_SECONDS, WINDOWS_MAX = 10, 60
+WINDOW_SECONDS, WINDOWS_MAX = 5, 120
 GAIN_MIN = 1.05  # a window that beats all earlier ones by this much is still improving
 COMPILING_MAX = 0.05  # of one CPU, for each JVM
 METHOD = (
-    f"Before each case, RocketMQ runs it in windows of {WINDOW_SECONDS} s, until two in a row have not beaten the best by "
+    f"RocketMQ first runs each kind of load in windows of {WINDOW_SECONDS} s, until two in a row have not beaten the best by "
     f"{100 * (GAIN_MIN - 1):.0f} % and its JIT compilers use less than {100 * COMPILING_MAX:.0f} % of a CPU."
 )
 

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Gantry beside Apache RocketMQ and the machine's limit, case by case, in turns."""
+"""Gantry beside Apache RocketMQ and the machine's limit. Servers and cases take turns, so that all share the machine's moods."""
 import itertools
-import os
 import statistics
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, NamedTuple
 
 import load
-from servers import Apache, Gantry, Limit, alone, pids, resident_mb, started
+from servers import Apache, Gantry, Limit, pids, resident_mb, started
 from warm_up import warm_up
 
 GROUPS = itertools.count()
+SYNC_FLUSH = "flushDiskType=SYNC_FLUSH"
 HEADER = ("| case | unit | Gantry | Apache RocketMQ 5.5.0 | limit | × Apache | of limit |", "|---|---|---:|---:|---:|---:|---:|")
 
 
@@ -19,6 +19,8 @@ class Case(NamedTuple):
     figure: str
     run: Callable  # of a server and the seconds that a run takes about; returns the figure
     has_limit: bool = False
+    is_synced: bool = False
+    needs_warm_up: bool = True  # False: an earlier case runs the same code
 
     @property
     def less_is_better(self):
@@ -35,11 +37,6 @@ def sends(*arguments, size=128):
 def one_at_a_time(server, seconds):
     report = load.bench(server, "produce", "Sent", "--size", 128, "--connections", 1, "--inflight", 1, "--seconds", seconds)
     return report["latencyUs"]["p50"]
-
-
-def end_to_end(server, seconds):
-    report = load.bench(server, "e2e", "Sent", "--size", 128, "--rate", 2000, "--connections", 1, "--seconds", seconds)
-    return report["received"]["endToEndUs"]["p99"]
 
 
 def batches(inflight):
@@ -86,13 +83,13 @@ def requests(server, seconds):
 
 SENDS = (
     Case("sends of 128 B", "messages/s", sends(), has_limit=True),
-    Case("sends of 1 KiB", "messages/s", sends(size=1024), has_limit=True),
-    Case("sends of 128 B, one at a time", "µs, median", one_at_a_time, has_limit=True),
+    Case("sends of 1 KiB", "messages/s", sends(size=1024), has_limit=True, needs_warm_up=False),
+    Case("sends of 128 B, one at a time", "µs, median", one_at_a_time, has_limit=True, needs_warm_up=False),
     Case("sends of 128 B in batches of 32", "messages/s", batches(8), has_limit=True),
+    Case("sends of 128 B, SYNC_FLUSH both", "messages/s", sends(), has_limit=True, is_synced=True),
 )
 RECEIVES = (
     Case("pulls", "messages/s", pulls()),
-    Case("end to end at 2,000 messages/s", "µs, p99", end_to_end),
     Case("POP, each message acknowledged", "messages/s", pops),
 )
 FEATURES = (
@@ -101,25 +98,26 @@ FEATURES = (
     Case("sends of timer messages", "messages/s", sends("--deliver-after", "1h")),
     Case("request-reply", "replies/s", requests),
 )
-SYNCED = (Case("sends of 128 B, SYNC_FLUSH both", "messages/s", sends(), has_limit=True),)
 
 
-def _compare(case, servers, options):
-    """The median of each server's runs."""
-    _, *brokers = servers
-    apache, gantry = brokers
-    warm_up(options, case.name, pids(apache), lambda: case.run(apache, 2) ** (-1 if case.less_is_better else 1))
-    case.run(gantry, options.seconds)
-    runs = {server.name: [] for server in servers if case.has_limit or server.name != Limit.name}
-    for _ in range(options.rounds):
-        for server in servers:
-            if server.name in runs:
-                os.sync()  # so that no server is slowed by the write-back of another
-                with alone(server, brokers if case.figure.endswith("p99") else ()):
-                    runs[server.name].append(case.run(server, options.seconds))
-    medians = {name: statistics.median(figures) for name, figures in runs.items()}
-    print(f"  {case.name}, {case.figure}: " + ", ".join(f"{name} {figure:,.0f}" for name, figure in medians.items()), flush=True)
-    return medians
+def _compare(cases, options, servers, synced=()):
+    """Rows of the table. `servers` and `synced` each are the limit, Apache RocketMQ and Gantry."""
+    seconds = max(options.seconds // 2, 1)
+    runs = {case: {server: [] for server in (synced if case.is_synced else servers)[0 if case.has_limit else 1:]} for case in cases}
+    for case in cases:
+        *_, apache, gantry = runs[case]
+        if case.needs_warm_up:
+            options.turns.give(apache)
+            warm_up(options, case.name, pids(apache), lambda: case.run(apache, seconds) ** (-1 if case.less_is_better else 1))
+            options.turns.give(gantry)
+            case.run(gantry, seconds)
+    for number in range(options.rounds):
+        for case in cases[::-1 if number % 2 else 1]:
+            for server, figures in runs[case].items():
+                options.turns.begin(server)
+                figures.append(case.run(server, seconds))
+            print(f"  {case.name}, {case.figure}: " + ", ".join(f"{server.name} {figures[-1]:,.0f}" for server, figures in runs[case].items()), flush=True)
+    return [_row(case, {server.name: statistics.median(figures) for server, figures in runs[case].items()}) for case in cases]
 
 
 def _row(case, figures):
@@ -132,32 +130,35 @@ def _row(case, figures):
     return f"| {' | '.join(cells)} |"
 
 
-def _measure(cases, options, *settings, prepare=lambda server, seconds: None):
-    """Rows of the table, and the memory of both brokers when they are idle and in the end."""
-    synced = "flushDiskType=SYNC_FLUSH" in settings
-    with started(lambda work: Limit(work, disk=synced), lambda work: Apache(work, *settings), lambda work: Gantry(work, *settings)) as servers:
-        _, *brokers = servers
-        idle = {broker.name: resident_mb(broker) for broker in brokers}
-        for broker in brokers:
-            for topic in ("Sent", "Stored", "Asked"):
-                load.create_topic(broker, topic)
-            prepare(broker, options.seconds)
-        rows = [_row(case, _compare(case, servers, options)) for case in cases]
-        return rows, idle, {broker.name: resident_mb(broker) for broker in brokers}
+def _receive(cases, options, servers, topics):
+    for broker in servers[1:]:
+        options.turns.create_topics(broker, topics)
+        fill(broker, max(options.seconds // 2, 1))
+    return _compare(cases, options, servers)
 
 
 def measure(options):
-    rows, idle, busy = _measure(SENDS, options)
-    rows += _measure(SYNCED, options, "flushDiskType=SYNC_FLUSH")[0]
-    rows += _measure(RECEIVES, options, prepare=fill)[0]
+    makers = (Limit, Gantry, lambda work: Limit(work, disk=True), lambda work: Gantry(work, SYNC_FLUSH))
+    with started(*makers) as (limit, gantry, synced_limit, synced_gantry):
+        idle = resident_mb(gantry)
+        apache = options.turns.apache()
+        servers, synced = (limit, apache, gantry), (synced_limit, options.turns.apache(SYNC_FLUSH), synced_gantry)
+        for broker in (*servers[1:], *synced[1:]):
+            options.turns.create_topics(broker, ["Sent"])
+        rows = _compare(SENDS, options, servers, synced)
+        busy = {broker: resident_mb(broker) for broker in (gantry, apache)}
+        rows += _receive(RECEIVES, options, servers, ["Stored"])
     return "\n".join((
         "## Throughput and memory", "",
         "Producers have 256 messages in flight, or 32 batches. Consumers read messages of 128 B from memory. The *limit* is a "
         "server that only frames, copies and responds; for `SYNC_FLUSH`, it also writes and syncs.", "", *HEADER,
         *rows, "",
-        f"Resident memory: {idle[Gantry.name]:.0f} MB idle on an empty store, {busy[Gantry.name]:.0f} MB after the first four cases "
-        f"(Apache RocketMQ: {idle[Apache.name]:.0f} MB and {busy[Apache.name]:.0f} MB, which includes its mapped log files)."))
+        f"Resident memory: {idle:.0f} MB idle on an empty store, {busy[gantry]:.0f} MB after the sends "
+        f"(Apache RocketMQ: {apache.idle_mb:.0f} MB and {busy[apache]:.0f} MB, which includes its mapped log files)."))
 
 
 def measure_features(options):
-    return "\n".join(("## Filters, timers and request-reply", "", *HEADER, *_measure(FEATURES, options, prepare=fill)[0]))
+    apache = options.turns.apache("enablePropertyFilter=true")  # not the JVM whose store has the messages of other cases
+    with started(Gantry) as (gantry,):
+        rows = _receive(FEATURES, options, (None, apache, gantry), ["Sent", "Stored", "Asked"])
+    return "\n".join(("## Filters, timers and request-reply", "", *HEADER, *rows))

@@ -28,7 +28,7 @@ def _call_all(connection, requests):
                 raise SystemExit(f"a request was refused: {answer}")
 
 
-def _fill(server, topics, groups):
+def fill(server, topics, groups):
     """Each queue has two messages. Each group has consumed the first ones of one topic."""
     configs = [{"topicName": f"t{n}", "readQueueNums": QUEUES, "writeQueueNums": QUEUES, "perm": 6} for n in range(topics)]
     lists = [json.dumps({"topicConfigList": configs[n : n + 500]}).encode() for n in range(0, topics, 500)]
@@ -80,7 +80,7 @@ def measure(options):
     columns = {}
     for make in gantries(options):
         with started(make) as (server,):
-            _fill(server, topics, topics // 10)
+            fill(server, topics, topics // 10)
             server.restart(signal.SIGTERM)
             start = cpu_seconds(server.restartable.child.pid)
             time.sleep(1)  # the registration ends

@@ -74,11 +74,14 @@ class CountedBroker(TimedBroker):
 class Cluster:
     """A NameServer and one broker set. After start(), `brokers` has the leader first."""
 
+    user = None  # name and password of the administrator
+
     def __init__(self, work, programs, kind, members, shards):
         self.work, self.programs, self.kind, self.shards = work, programs, kind, shards
         self.bases = [ports.reserve_block() for _ in range(members)]
         self.namesrv = f"127.0.0.1:{self.bases[0]}"
         self.brokers, self.others = [], []
+        self.settings, self.namesrv_settings = {}, {}
 
     def _spawn(self, kind, program, **settings):
         home = self.work / str(settings["listenPort"])
@@ -87,9 +90,8 @@ class Cluster:
         return kind(home, [str(self.programs / program), *words])
 
     def start(self):
-        self.others = [
-            self._spawn(TimedBroker, "gantry-namesrv", listenPort=self.bases[0], httpPort=0, kvConfigPath=self.work / "kv.json")
-        ]
+        own = {"listenPort": self.bases[0], "httpPort": 0, "kvConfigPath": self.work / "kv.json"}
+        self.others = [self._spawn(TimedBroker, "gantry-namesrv", **own, **self.namesrv_settings)]
         members = {"raftInitialMembers": ";".join(f"127.0.0.1:{base + 5}" for base in self.bases)} if len(self.bases) > 1 else {}
         for base in self.bases:
             addresses = {"listenPort": base + 4, "raftListenPort": base + 5, "grpcServerPort": base + 6, "httpPort": base + 7}
@@ -104,6 +106,7 @@ class Cluster:
                     shards=self.shards,
                     **addresses,
                     **members,
+                    **self.settings,
                 )
             )
         deadline = time.monotonic() + START_SECONDS
@@ -117,7 +120,7 @@ class Cluster:
 
     def _leader_address(self):
         try:
-            with remoting.Connection(self.namesrv, 5) as names:
+            with remoting.Connection(self.namesrv, 5, self.user) as names:
                 route = names.call(105, {"topic": "TBW102"})
         except OSError:
             return None
@@ -134,6 +137,15 @@ class Cluster:
 
     def log_tail(self):
         return "\n".join((one.home / "out").read_text(errors="replace")[-1500:] for one in self.brokers + self.others)
+
+    def stop(self):
+        """Whether all processes have exited cleanly."""
+        for one in self.brokers + self.others:
+            one.process.terminate()
+        try:
+            return all(one.process.wait(target.STOP_SECONDS) == 0 for one in self.brokers + self.others)
+        except subprocess.TimeoutExpired:
+            return False
 
     def kill(self):
         for one in self.brokers + self.others:

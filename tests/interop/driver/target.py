@@ -253,6 +253,7 @@ class Apache(BehindProxy, Target):
     """Apache RocketMQ from Maven Central: one NameServer and one broker."""
 
     settings = (*LIGHT_QUEUES, *USERS)  # further lines of the broker's configuration
+    namesrv_settings = ()
     jars = "apache"
     # A JVM that starts fast and needs little; measurements take another one.
     namesrv_jvm = ("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1")
@@ -262,7 +263,7 @@ class Apache(BehindProxy, Target):
     def start_others(self):
         self.class_path = install.jars(self.jars)
         command = java_command(self.class_path, self.work, NAMESRV_MAIN,
-                               [f"listenPort={self.namesrv_port}"], *self.namesrv_jvm)
+                               [f"listenPort={self.namesrv_port}", *self.namesrv_settings], *self.namesrv_jvm)
         self.others.append(Process(command, self.work / "namesrv.out", cwd=self.work))
 
     def broker_command(self):

@@ -2,10 +2,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <nlohmann/json.hpp>
+#include <thread>
 
+#include "cli/bench/grpc_messages.h"
 #include "cli/bench/load_stats.h"
 #include "protocol/batch.h"
+#include "protocol/heartbeat.h"
 #include "tests/unit/cli/fake_cluster.h"
 
 namespace gantry::test {
@@ -163,6 +167,108 @@ TEST_F(BenchTest, EndToEndMissesNothingThatArrivedInTheWarmUp) {
   const Ran ran = run_gantry(
       cluster_, {"bench", "e2e", "orders", "--warmup", "0.1", "--seconds", "0.1", "--json"});
   EXPECT_EQ(ran.code, 0) << ran.err;
+}
+
+TEST_F(BenchTest, ASilentBrokerIsAFailure) {
+  cluster_.server().on(
+      RequestCode::kSendMessageV2,
+      [](const protocol::Command&) -> std::optional<protocol::Command> { return std::nullopt; });
+  const Ran ran = run_gantry(cluster_, {"bench", "produce", "orders", "--count", "2",
+                                        "--connections", "1", "--timeout", "300", "--json"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("no response from"));
+  EXPECT_EQ(json::parse(ran.out)["errors"], 2);
+}
+
+TEST_F(BenchTest, EveryGroupOfAnApplicationGetsEveryMessage) {
+  cluster_.add_topic("payments", 2);
+  cluster_.server().on(RequestCode::kHeartBeat, success());
+  const Ran ran = run_gantry(cluster_, {"bench", "app", "orders", "payments", "orders", "--count",
+                                        "36", "--connections", "3", "--groups", "3", "--json"});
+  ASSERT_EQ(ran.code, 0) << ran.err;
+  const json shown = json::parse(ran.out);
+  EXPECT_EQ(shown["sent"]["messages"], 36);
+  EXPECT_EQ(shown["received"]["messages"], 108);
+  EXPECT_EQ(cluster_.bodies("orders").size(), 24U);
+  EXPECT_EQ(cluster_.bodies("payments").size(), 12U);
+  EXPECT_THAT(cluster_.properties("orders"),
+              testing::AllOf(HasSubstr("KEYS\x01key-"), HasSubstr("TAGS\x01tag")));
+}
+
+TEST_F(BenchTest, APushConsumerSubscribesByHeartbeatAndCommitsWithItsPull) {
+  cluster_.add_topic("single", 1);
+  cluster_.add_message("single", 0, {});
+  std::atomic<int> heartbeats = 0, pulls = 0;
+  cluster_.server().on(RequestCode::kHeartBeat, [&](const protocol::Command& request) {
+    const auto consumer = protocol::HeartbeatData::from_json(request.body).value().consumers.at(0);
+    EXPECT_EQ(consumer.group_name, "GANTRY_BENCH_PUSH_1");
+    EXPECT_EQ(consumer.subscriptions.at(0).topic, "single");
+    ++heartbeats;
+    return success();
+  });
+  cluster_.server().on(RequestCode::kPullMessage,
+                       [&](const protocol::Command& request) -> std::optional<protocol::Command> {
+                         EXPECT_EQ(heartbeats, 1);
+                         EXPECT_EQ(request.find("sysFlag"), "3");
+                         EXPECT_EQ(request.find("commitOffset"), "1");
+                         EXPECT_EQ(request.find("subscription"), std::nullopt);
+                         ++pulls;
+                         return std::nullopt;  // held
+                       });
+  const Ran ran = run_gantry(
+      cluster_, {"bench", "app", "single", "--count", "1", "--groups", "1", "--timeout", "1000"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("1 messages that were sent have not arrived"));
+  EXPECT_EQ(pulls, 1);
+}
+
+TEST_F(BenchTest, ARefusedHeartbeatIsAFailure) {
+  cluster_.server().on(RequestCode::kHeartBeat,
+                       refuse(ResponseCode::kNoPermission, "not this group"));
+  const Ran ran =
+      run_gantry(cluster_, {"bench", "app", "orders", "--count", "1", "--timeout", "1000"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("not this group"));
+}
+
+TEST_F(BenchTest, ADelayCountsFromWhenTheSendWasDue) {
+  // Each send takes at least 20 ms, so the tenth, due after 9 ms, is answered after 200 ms.
+  cluster_.server().on(RequestCode::kSendMessageV2, [](const protocol::Command&) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    return success();
+  });
+  const Ran ran = run_gantry(cluster_, {"bench", "produce", "orders", "--count", "10", "--rate",
+                                        "1000", "--connections", "1", "--inflight", "1", "--json"});
+  ASSERT_EQ(ran.code, 0) << ran.err;
+  EXPECT_GE(json::parse(ran.out)["latencyUs"]["max"], 190'000);
+}
+
+TEST(GrpcMessages, AResponseThatIsCutOrMalformedIsAnError) {
+  using namespace std::string_view_literals;
+  const auto whole = "\0\0\0\0\x06\x0a\x04\x08\xa0\x9c\x01"sv;  // the status 20000
+  EXPECT_TRUE(cli::parse_grpc_status(whole));
+  EXPECT_TRUE(cli::parse_grpc_deliveries(whole));
+  for (std::size_t size = 0; size < whole.size(); ++size) {
+    EXPECT_FALSE(cli::parse_grpc_status(whole.substr(0, size))) << size;
+    EXPECT_FALSE(cli::parse_grpc_deliveries(whole.substr(0, size))) << size;
+  }
+  EXPECT_FALSE(cli::parse_grpc_status("\0\0\0\0\x06\x0a\x7f\x08\xa0\x9c\x01"sv));
+  EXPECT_FALSE(cli::parse_grpc_status("\0\0\0\0\x03\xff\xff\xff"sv));
+}
+
+TEST_F(BenchTest, WrongUsageOfApp) {
+  for (const auto& [option, value] :
+       std::vector<std::pair<std::string, std::string>>{{"--rate", "0"},
+                                                        {"--groups", "0"},
+                                                        {"--connections", "0"},
+                                                        {"--size", "big"},
+                                                        {"--grpc", "no-port"},
+                                                        {"--grpc", ""}}) {
+    const Ran ran = run_gantry(cluster_, {"bench", "app", "orders", option, value});
+    EXPECT_EQ(ran.code, 2) << option;
+    EXPECT_THAT(ran.err, HasSubstr(option));
+  }
+  EXPECT_EQ(run_gantry(cluster_, {"bench", "app", "orders", "nothing"}).code, 3);
 }
 
 TEST_F(BenchTest, WrongUsage) {

@@ -59,7 +59,7 @@ class UpTest : public testing::Test {
     std::thread up([&] {
       code = cli::run({"up", "--data", data_.string(), "--namesrv-port", "0", "--broker-port", "0",
                        "--http-port", "0", "--set", "mappedFileSizeCommitLog=4194304", "--set",
-                       "enablePropertyFilter=true", "--json"},
+                       "enablePropertyFilter=true", "--grpc-port", "0", "--json"},
                       environment);
     });
     if (first_line.wait_for(std::chrono::seconds(60)) == std::future_status::ready) {
@@ -203,6 +203,24 @@ TEST_F(UpTest, EveryKindOfLoad) {
     const json answered = bench({"request", "loads", "--count", "50", "--connections", "3"});
     EXPECT_EQ(answered["messages"], 50);
     EXPECT_GT(answered["latencyUs"]["p50"], 0);
+
+    EXPECT_EQ(gantry({"topic", "create", "more"}).code, 0);
+    const json pushed = bench({"app", "loads", "more", "--count", "120"});
+    EXPECT_EQ(pushed["sent"]["messages"], 120);
+    EXPECT_EQ(pushed["received"]["messages"], 240);
+    // The bodies exceed a frame and the initial window of HTTP/2.
+    const json called = bench({"app", "loads", "more", "--count", "12", "--size", "100k",
+                               "--groups", "3", "--connections", "4", "--grpc", where["grpc"]});
+    EXPECT_EQ(called["sent"]["messages"], 12);
+    EXPECT_EQ(called["received"]["messages"], 36) << "earlier messages do not count";
+    EXPECT_EQ(called["received"]["bytes"], 3 * called["sent"]["bytes"].get<int>());
+    const Ran refused =
+        gantry({"bench", "app", "more", "--count", "1", "--size", "0", "--grpc", where["grpc"]});
+    EXPECT_EQ(refused.code, 1);
+    EXPECT_THAT(refused.err, HasSubstr("gRPC code 41302"));
+    const Ran no_grpc = gantry({"bench", "app", "more", "--count", "1", "--grpc", namesrv});
+    EXPECT_EQ(no_grpc.code, 1);
+    EXPECT_THAT(no_grpc.err, HasSubstr("the gRPC consumers cannot start"));
   });
 }
 

@@ -58,6 +58,7 @@ const std::vector<Words> kCommands = {
     {"bench", "produce"},
     {"bench", "consume"},
     {"bench", "e2e"},
+    {"bench", "app"},
     {"cluster"},
     {"cluster", "finalize"},
     {"cluster", "recover"},
