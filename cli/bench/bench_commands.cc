@@ -333,9 +333,10 @@ Outcome exchange_messages(Context& context, const BenchOptions& options,
                           Consumer& consumer, int copies) {
   const auto queues = writable(context, topics);
   if (!queues) return std::unexpected(queues.error());
+  ProduceLoad producer(sending, *queues);
+  if (sending.is_application) producer.connect_and_start(context.env.stop);
   BenchReport sent(context, "sent", false);
   BenchReport received(context, "received", options.progress);
-  ProduceLoad producer(sending, *queues);
   std::int64_t sent_before = 0;  // in the warm-up
   std::int64_t received_before = 0;
   bool counting = options.warmup <= 0;
@@ -578,7 +579,7 @@ void add_application(Command family, Context& context) {
       family, context, "app",
       "Measure synchronous sends to waiting consumers, as applications make them (default: 10 s)",
       "  gantry bench app orders payments\n"
-      "  gantry bench app orders payments --connections 5000 --warmup 3\n"
+      "  gantry bench app orders payments --connections 5000\n"
       "  gantry bench app orders --grpc 127.0.0.1:8081 --groups 1\n",
       [&context, options] { return bench_application(context, *options); });
   command

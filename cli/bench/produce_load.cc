@@ -77,6 +77,24 @@ class ProduceLoad::Sender {
   }
 
   void start() {
+    if (!options_.is_application) begin_sending();
+  }
+
+  int index() const { return index_; }
+
+  // The message has no arrival mark, so consumers do not count it.
+  void connect(Watched<int>& connected) {
+    client::OutgoingMessage first;
+    first.body = message_.body;
+    channel_->send(
+        first, 1, next_queue(), system_clock().wall_ms(),
+        [this, &connected](const Result<void>& sent) {
+          if (!sent) stats_.count_error(sent.error().message);
+          connected.change([&](int& count) { count = sent && count >= 0 ? count + 1 : -1; });
+        });
+  }
+
+  void begin_sending() {
     // The connections take turns, so that together they send at even intervals.
     next_due_ = steady_clock::now() + period_ / options_.connections * index_;
     pump(steady_clock::now());
@@ -90,6 +108,8 @@ class ProduceLoad::Sender {
   void set_queues(SharedQueues queues) { queues_ = std::move(queues); }
 
  private:
+  const QueueAddress& next_queue() { return (*queues_)[next_queue_++ % queues_->size()]; }
+
   void report_if_idle() {
     if (left_ > 0 || inflight_ > 0 || reported_) return;
     reported_ = true;
@@ -138,7 +158,7 @@ class ProduceLoad::Sender {
       message_.deliver_at_ms = now_ms + options_.deliver_after.count();
     }
     channel_->send(
-        message_, messages, (*queues_)[next_queue_++ % queues_->size()], now_ms,
+        message_, messages, next_queue(), now_ms,
         [this, begin, messages](const Result<void>& sent) { on_answer(begin, messages, sent); });
   }
 
@@ -186,6 +206,22 @@ ProduceLoad::ProduceLoad(ProduceLoadOptions options, std::vector<QueueAddress> q
 }
 
 ProduceLoad::~ProduceLoad() = default;
+
+void ProduceLoad::connect_and_start(const std::stop_token& stop) {
+  constexpr int kAtOnce = 32;
+  bool is_well = true;
+  for (int first = 0; is_well && first < options_.connections; first += kAtOnce) {
+    const int end = std::min(first + kAtOnce, options_.connections);
+    workers_.post_to_all([this, first, end](Sender& sender) {
+      if (sender.index() >= first && sender.index() < end) sender.connect(connected_);
+    });
+    connected_.wait(stop, steady_clock::now() + 2 * options_.timeout, [&](int count) {
+      is_well = count == end;
+      return is_well || count < 0;
+    });
+  }
+  workers_.post_to_all([](Sender& sender) { sender.begin_sending(); });
+}
 
 LoadStats ProduceLoad::take_stats() { return workers_.take_stats(); }
 

@@ -37,12 +37,15 @@ struct ProduceLoadOptions {
 
 class ProduceLoad {
  public:
-  // `queues` must not be empty. Starts at once.
+  // `queues` must not be empty. Starts at once, unless the load is an application.
   ProduceLoad(ProduceLoadOptions options, std::vector<client::QueueAddress> queues);
   ~ProduceLoad();
   ProduceLoad(const ProduceLoad&) = delete;
   ProduceLoad& operator=(const ProduceLoad&) = delete;
 
+  // Starts an application. First each connection sends one message that does not count, a few at a
+  // time, because a broker may accept connections slowly while it is under load.
+  void connect_and_start(const std::stop_token& stop);
   // Returns the statistics since the last call.
   LoadStats take_stats();
   // Replaces the target queues, whose leaders may have changed.
@@ -55,7 +58,8 @@ class ProduceLoad {
  private:
   class Sender;
   const ProduceLoadOptions options_;
-  Watched<int> busy_;  // counts the unfinished senders; must outlive workers_
+  Watched<int> busy_;          // counts the unfinished senders; must outlive workers_
+  Watched<int> connected_{0};  // senders whose first message was stored; -1 after a failure
   LoadWorkers<Sender> workers_;
 };
 

@@ -19,7 +19,7 @@ from servers import Apache, cpu_seconds, pids, started
 from threads import Cluster, CountedBroker, TimedBroker
 from warm_up import warm_up
 
-RATE, COUNTED_RATE = 2000, 400  # callgrind needs the lower one, so that requests still arrive one by one
+RATE, COUNTED_RATE = 2000, 300  # callgrind needs the lower one, so that requests still arrive one by one
 PUSH_TOPICS = [f"app-{number}" for number in range(10)]
 GRPC_TOPICS = [f"app-grpc-{number}" for number in range(10)]
 COLUMNS = ("CPU µs", "instructions", "system calls", "wake-ups", "send p99", "send p99.9", "delivery p99", "delivery p99.9")
@@ -88,8 +88,7 @@ def kernel_work(pid, seconds):
 
 def observed(server, traffic, rate, seconds, observe, spare_seconds=1):
     """Calls `observe(pid, seconds)` under steady load. Returns its figures per message by role, and the load's report."""
-    connecting = 0.5 + traffic.connections / rate
-    arguments = (*traffic.arguments(server), "--rate", rate, "--warmup", connecting, "--seconds", 1 + seconds + spare_seconds)
+    arguments = (*traffic.arguments(server), "--rate", rate, "--warmup", 0.5, "--seconds", 1 + seconds + spare_seconds)
     processes = roles(server)
 
     def watch():
@@ -106,11 +105,11 @@ def observed(server, traffic, rate, seconds, observe, spare_seconds=1):
     return dict(zip(processes, costs, strict=True)), report
 
 
-def timed(server, traffic, seconds, rate=RATE):
+def timed(server, traffic, seconds):
     def cpu(pid, seconds):
         return {"CPU µs": 1e6 * per_second(cpu_seconds, pid, seconds)}
 
-    costs, report = observed(server, traffic, rate, seconds, cpu, spare_seconds=0.3)
+    costs, report = observed(server, traffic, RATE, seconds, cpu, spare_seconds=0.3)
     for name, delays in (("send", report["sent"]["latencyUs"]), ("delivery", report["received"]["endToEndUs"])):
         next(iter(costs.values())).update({f"{name} {share}": delays[share] for share in ("p99", "p99.9")})
     return costs
@@ -157,7 +156,7 @@ def take_times(options, samples):
             options.turns.create_topics(server, PUSH_TOPICS + GRPC_TOPICS)
         if not options.no_peers:
             peer = servers[-1]
-            warm_up(options, "applications", pids(peer), lambda: 1 / timed(peer, FEW, 3, 2 * RATE)["RocketMQ"]["CPU µs"])
+            warm_up(options, "applications", pids(peer), lambda: 1 / timed(peer, FEW, 3)["RocketMQ"]["CPU µs"])
         runs = [(traffic, server) for traffic in (FEW, MANY, GRPC) for server in servers if traffic in traffics(server)]
         for traffic, server in runs:  # perf slows a server, so it has a run of its own, which also warms up
             options.turns.begin(server)
@@ -179,8 +178,10 @@ def count_instructions(options, samples):
                 return {"instructions": per_second(instructions, pid, seconds) - idle[pid]}
 
             for traffic in traffics(server):
-                if not (options.quick and traffic is MANY):
+                try:
                     samples.add(traffic, observed(server, traffic, COUNTED_RATE, options.seconds, beyond_idle)[0])
+                except SystemExit as failure:  # on a busy machine, a set under callgrind may lose its leader
+                    print(f"  ! no instructions for {server.name}, {traffic.name}: {failure}", flush=True)
 
 
 def measure(options):

@@ -151,7 +151,8 @@ def measure(options):
     return "\n".join((
         "## Throughput and memory", "",
         "Producers have 256 messages in flight, or 32 batches. Consumers read messages of 128 B from memory. The *limit* is a "
-        "server that only frames, copies and responds; for `SYNC_FLUSH`, it also writes and syncs.", "", *HEADER,
+        "server that only frames, copies and responds; for `SYNC_FLUSH`, it also writes and syncs. "
+        "For small messages, the client's own speed bounds it.", "", *HEADER,
         *rows, "",
         f"Resident memory: {idle:.0f} MB idle on an empty store, {busy[gantry]:.0f} MB after the sends "
         f"(Apache RocketMQ: {apache.idle_mb:.0f} MB and {busy[apache]:.0f} MB, which includes its mapped log files)."))

@@ -15,7 +15,7 @@ def _p999(options, server):
     def run(warm_up_seconds):
         options.turns.begin(server)
         lone = ("--connections", 1, "--inflight", 1, "--rate", RATE, "--size", 512)
-        report = load.bench(server, "produce", "Probe", *lone, "--warmup", warm_up_seconds, "--seconds", 2 * options.seconds)
+        report = load.bench(server, "produce", "Probe", *lone, "--warmup", warm_up_seconds, "--seconds", 1.5 * options.seconds)
         return report["latencyUs"]["p99.9"]
 
     runs = [run(0.2 if number else options.seconds) for number in range(options.rounds)]

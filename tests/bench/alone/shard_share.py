@@ -53,9 +53,7 @@ ALONE = (
     Case("POP and ack", 100_000, pops),
     Case("gRPC sends", 60_000, grpc_sends),
 )
-REPLICATED = tuple(
-    Case(f"{inflight} in flight", count, sends(inflight)) for inflight, count in ((1, 16_000), (8, 60_000), (64, 200_000))
-)
+REPLICATED = tuple(Case(f"{inflight} in flight", count, sends(inflight)) for inflight, count in ((8, 60_000), (64, 200_000)))
 
 
 def costs_of(cluster, case, count):

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <mutex>
 #include <nlohmann/json.hpp>
 #include <thread>
 
@@ -189,9 +190,30 @@ TEST_F(BenchTest, EveryGroupOfAnApplicationGetsEveryMessage) {
   const json shown = json::parse(ran.out);
   EXPECT_EQ(shown["sent"]["messages"], 36);
   EXPECT_EQ(shown["received"]["messages"], 108);
-  EXPECT_EQ(cluster_.bodies("orders").size(), 24U);
-  EXPECT_EQ(cluster_.bodies("payments").size(), 12U);
-  EXPECT_THAT(cluster_.properties("orders"),
+  EXPECT_EQ(cluster_.bodies("orders").size() + cluster_.bodies("payments").size(), 39U)
+      << "and one to open each connection";
+  EXPECT_THAT(cluster_.bodies("payments").size(),
+              testing::AllOf(testing::Ge(12U), testing::Le(15U)));
+}
+
+TEST_F(BenchTest, AnApplicationSendsLikeTheJavaClient) {
+  std::mutex mutex;
+  protocol::Command last;
+  cluster_.server().on(RequestCode::kHeartBeat, success());
+  cluster_.server().on(RequestCode::kSendMessageV2, [&](const protocol::Command& request) {
+    const std::lock_guard lock(mutex);
+    last = request;
+    return refuse(ResponseCode::kNoPermission, "read only");
+  });
+  const Ran ran =
+      run_gantry(cluster_, {"bench", "app", "orders", "--count", "1", "--connections", "1"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_THAT(ran.err, HasSubstr("read only"));
+  const std::lock_guard lock(mutex);
+  std::string fields;
+  for (const auto& [name, value] : last.ext) fields += name;
+  EXPECT_EQ(fields, "abcdefghijkmn");
+  EXPECT_THAT(std::string(last.find("i").value_or("")),
               testing::AllOf(HasSubstr("KEYS\x01key-"), HasSubstr("TAGS\x01tag")));
 }
 
