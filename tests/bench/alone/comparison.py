@@ -48,7 +48,7 @@ def batches(inflight):
 
 def stored(seconds):
     """How many messages there are to receive."""
-    return 300_000 * seconds
+    return 600_000 * seconds
 
 
 def fill(server, seconds):
