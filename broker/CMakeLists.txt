@@ -158,6 +158,7 @@ gantry_library(NAME broker_app
     messaging/client/subscription_replicator.cc
     messaging/history/delivery_recorder.cc
     messaging/history/history_batch.cc
+    messaging/housekeeping.cc
     messaging/lag/group_filters.cc
     messaging/lag/lag_service.cc
     messaging/lag/match_counter.cc

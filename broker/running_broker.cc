@@ -37,7 +37,7 @@
 #include "broker/frontend/remoting/requests.h"
 #include "broker/frontend/remoting/send_handlers.h"
 #include "broker/messaging/client/consumer_reports.h"
-#include "broker/messaging/lag/retired_topics.h"
+#include "broker/messaging/housekeeping.h"
 #include "broker/messaging/lag/trends.h"
 #include "broker/messaging/messaging.h"
 #include "broker/messaging/transaction/transaction_lister.h"
@@ -54,7 +54,6 @@ namespace {
 
 constexpr Logger kLog("broker");
 constexpr std::string_view kLogFileSizeKey = "mappedFileSizeCommitLog";
-constexpr std::chrono::seconds kSamplePeriod{10};
 constexpr int kEventLoopsMax = 8;     // the `shards` setting overrides this limit
 constexpr int kFastPortDistance = 2;  // RocketMQ's "VIP" port: listenPort - 2
 
@@ -111,7 +110,6 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   Result<std::uint16_t> listen();
   config::BrokerConfig swap_config(config::BrokerConfig next);
   void note_answer(const remoting::Answered& answered);
-  std::unique_ptr<runtime::Timer> sample_stats();
   void on_close(net::ConnectionId id) {
     client_connections_.forget(id);
     lifecycle_.session_ended(id);
@@ -217,7 +215,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   RemotingContext remoting_{handlers_, connections_,  access_, forwarder_,          sends_,
                             backups_,  member_relay_, grpc_,   transaction_lister_, trends_,
                             site_};
-  const std::unique_ptr<runtime::Timer> sample_timer_ = sample_stats();
+  Housekeeping housekeeping_{context_, messaging_};
   remoting::ListQueue lists_{shard_, hooks_};
   const RequestTable requests_{
       remoting_,
@@ -305,19 +303,6 @@ void BrokerParts::note_answer(const remoting::Answered& answered) {
   stats_.rpc.record({answered.request_code, answered.response_code, false,
                      answered.oneway ? RpcLatency::Result::kOneway : RpcLatency::Result::kSuccess},
                     answered.us);
-}
-
-std::unique_ptr<runtime::Timer> BrokerParts::sample_stats() {
-  stats_.limit(rate_bytes(runtime::process_limits().memory_bytes));
-  const auto sample = [this] {
-    stats_.sample(context_.clock.wall_ms(), config_.broker_cluster_name);
-  };
-  sample();
-  return shard_.every(kSamplePeriod, [this, sample] {
-    messaging_.forget_deleted();
-    reopen_retired_topics(context_, messaging_.lag);
-    sample();
-  });
 }
 
 Result<void> BrokerParts::begin() {

@@ -94,7 +94,7 @@ inline std::size_t rate_bytes(std::int64_t memory_bytes) {
 
 // The trends of topics get this budget, and those of groups get the same amount again.
 inline std::size_t trend_bytes(std::int64_t memory_bytes) {
-  return static_cast<std::size_t>(memory_bytes / 128);
+  return static_cast<std::size_t>(memory_bytes / 64);
 }
 
 // Limits the cache of blocks and index pages that were fetched from the bucket.

@@ -51,23 +51,28 @@ bool BrokerStats::has_capacity_for_item() {
   return item_budget_.admit(count * StatsItem::kBytes, StatsItem::kBytes).has_value();
 }
 
-void BrokerStats::keep_only(const Exists& topic_exists, const Exists& group_exists) {
-  const auto erase_items = [this](const std::string& key, std::initializer_list<StatName> names) {
-    for (const StatName name : names) items_[static_cast<std::size_t>(name)].erase(key);
-  };
+void BrokerStats::erase_items(const std::string& key, std::initializer_list<StatName> names) {
+  for (const StatName name : names) items_[static_cast<std::size_t>(name)].erase(key);
+}
+
+bool BrokerStats::keep_topics(const Exists& topic_exists, WorkBudget& budget) {
   last_topic_.forget();
-  std::erase_if(topics_, [&](const auto& entry) {
-    if (topic_exists(entry.first)) return false;
+  return kept_topics_.keep_if(topics_, budget, [&](const auto& entry) {
+    if (topic_exists(entry.first)) return true;
     erase_items(entry.first, {StatName::kTopicPutNums, StatName::kTopicPutSize});
-    return true;
+    return false;
   });
-  std::erase_if(groups_, [&](const auto& entry) {
+}
+
+bool BrokerStats::keep_groups(const Exists& topic_exists, const Exists& group_exists,
+                              WorkBudget& budget) {
+  return kept_groups_.keep_if(groups_, budget, [&](const auto& entry) {
     const std::string_view key = entry.first;
     const std::size_t at = key.find('@');
-    if (topic_exists(key.substr(0, at)) && group_exists(key.substr(at + 1))) return false;
+    if (topic_exists(key.substr(0, at)) && group_exists(key.substr(at + 1))) return true;
     erase_items(entry.first,
                 {StatName::kGroupGetNums, StatName::kGroupGetSize, StatName::kSendBackPutNums});
-    return true;
+    return false;
   });
 }
 
@@ -127,38 +132,60 @@ const StatsItem& BrokerStats::item(StatName name, std::string_view key) const {
   return it == items(name).end() ? kNever : it->second;
 }
 
-void BrokerStats::sample(std::int64_t now_ms, std::string_view cluster) {
-  const auto put = [&](StatName name, std::string_view key, std::uint64_t value,
-                       std::uint64_t times) {
-    mutable_item(name, key).sample(now_ms, static_cast<std::int64_t>(value),
-                                   static_cast<std::int64_t>(times));
-  };
-  bool has_capacity = true;
+void BrokerStats::sample_item(StatName name, std::string_view key, std::int64_t now_ms,
+                              std::uint64_t value, std::uint64_t times) {
+  mutable_item(name, key).sample(now_ms, static_cast<std::int64_t>(value),
+                                 static_cast<std::int64_t>(times));
+}
+
+// An item ignores a second sample of the same time, so a walk may visit a counter twice.
+bool BrokerStats::sample(std::int64_t now_ms, std::string_view cluster, WorkBudget& budget) {
+  constexpr WorkBudget::Cost kItemCost{1000};
   const auto has_rates = [&](StatName name, std::string_view key) {
     if (has_item(name, key)) return true;
-    has_capacity = has_capacity && has_capacity_for_item();
-    return has_capacity;
+    has_capacity_ = has_capacity_ && has_capacity_for_item();
+    return has_capacity_;
   };
-  for (const auto& [name, t] : topics_) {
-    if (!has_rates(StatName::kTopicPutNums, name)) continue;
+  const auto put = [&](StatName name, std::string_view key, std::uint64_t value,
+                       std::uint64_t times) {
+    budget.spend(kItemCost);
+    sample_item(name, key, now_ms, value, times);
+  };
+  const auto sample_topic = [&](const auto& entry) {
+    const auto& [name, t] = entry;
+    if (!has_rates(StatName::kTopicPutNums, name)) return true;
     put(StatName::kTopicPutNums, name, t.put_messages, t.put_messages);
     put(StatName::kTopicPutSize, name, t.put_bytes, t.put_messages);
-  }
-  for (const auto& [name, g] : groups_) {
-    if (!has_rates(StatName::kGroupGetNums, name)) continue;
+    return true;
+  };
+  const auto sample_group = [&](const auto& entry) {
+    const auto& [name, g] = entry;
+    if (!has_rates(StatName::kGroupGetNums, name)) return true;
     put(StatName::kGroupGetNums, name, g.get_messages, g.get_rpcs);
     put(StatName::kGroupGetSize, name, g.get_bytes, g.get_rpcs);
     put(StatName::kSendBackPutNums, name, g.send_back_messages, g.send_back_messages);
-  }
-  put(StatName::kBrokerPutNums, cluster, put_messages, put_messages);
-  put(StatName::kBrokerGetNums, cluster, get_messages, get_found);
-  const auto total = [&](StatsItem& item, std::uint64_t value) {
-    item.sample(now_ms, static_cast<std::int64_t>(value), static_cast<std::int64_t>(value));
+    return true;
   };
-  total(puts_, put_messages);
-  total(found_, get_found);
-  total(missed_, get_miss);
-  total(transferred_, get_messages);
+  if (sampling_ == Sampling::kNone) {
+    sampling_ = Sampling::kTopics;
+    has_capacity_ = true;
+    sample_totals(now_ms, cluster);
+  }
+  if (sampling_ == Sampling::kTopics && !sampled_topics_.keep_if(topics_, budget, sample_topic))
+    return false;
+  sampling_ = Sampling::kGroups;
+  if (!sampled_groups_.keep_if(groups_, budget, sample_group)) return false;
+  sampling_ = Sampling::kNone;
+  return true;
+}
+
+void BrokerStats::sample_totals(std::int64_t now_ms, std::string_view cluster) {
+  sample_item(StatName::kBrokerPutNums, cluster, now_ms, put_messages, put_messages);
+  sample_item(StatName::kBrokerGetNums, cluster, now_ms, get_messages, get_found);
+  puts_.sample(now_ms, static_cast<std::int64_t>(put_messages));
+  found_.sample(now_ms, static_cast<std::int64_t>(get_found));
+  missed_.sample(now_ms, static_cast<std::int64_t>(get_miss));
+  transferred_.sample(now_ms, static_cast<std::int64_t>(get_messages));
 
   const std::int64_t day_number = now_ms / (24LL * 3600 * 1000);
   if (day_number != day_number_) {

@@ -6,12 +6,14 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/bucket_walk.h"
 #include "base/string_hash.h"
 #include "broker/common/rpc_latency.h"
 #include "broker/common/stats_item.h"
@@ -78,9 +80,11 @@ class BrokerStats {
   // Sets two memory budgets: `bytes` for computing rates, and `bytes` / 2 for the per-group
   // counters. Both are unlimited by default.
   void limit(std::size_t bytes);
-  // Drops what was counted for topics and groups that do not exist any more.
+  // Drops what was counted for topics and groups that do not exist any more. These two and
+  // sample() work in slices, and return true after the last.
   using Exists = std::function<bool(std::string_view name)>;
-  void keep_only(const Exists& topic_exists, const Exists& group_exists);
+  bool keep_topics(const Exists& topic_exists, WorkBudget& budget);
+  bool keep_groups(const Exists& topic_exists, const Exists& group_exists, WorkBudget& budget);
   // `is_system` identifies system topics. As in RocketMQ, the daily totals exclude them. Its
   // answers are cached, so set it before counting any message.
   void set_system_topics(Exists is_system) { is_system_topic_ = std::move(is_system); }
@@ -119,17 +123,17 @@ class BrokerStats {
 
   // Samples all counters; call it every 10 s. Broker-wide totals are stored under the key
   // `cluster`.
-  void sample(std::int64_t now_ms, std::string_view cluster);
+  bool sample(std::int64_t now_ms, std::string_view cluster, WorkBudget& budget);
   // If `key` was never sampled, returns an item whose sums and rates are zero.
   const StatsItem& item(StatName name, std::string_view key) const;
   bool has_item(StatName name, std::string_view key) const {
     return items(name).find(key) != items(name).end();
   }
   // These are the broker-wide rates that GET_BROKER_RUNTIME_INFO reports.
-  const StatsItem& puts() const { return puts_; }
-  const StatsItem& found() const { return found_; }
-  const StatsItem& missed() const { return missed_; }
-  const StatsItem& transferred() const { return transferred_; }
+  const RecentRate& puts() const { return puts_; }
+  const RecentRate& found() const { return found_; }
+  const RecentRate& missed() const { return missed_; }
+  const RecentRate& transferred() const { return transferred_; }
   // Counts one response to a consumer. `spent_ms` is the time since the request arrived or, with
   // long polling, since the awaited messages arrived. Returns the counters of the topic and group.
   GroupTopicStats& count_get(std::string_view topic, std::string_view group, std::uint32_t messages,
@@ -174,6 +178,10 @@ class BrokerStats {
     return entry(items_[static_cast<std::size_t>(name)], key);
   }
   GroupTopicStats& new_group_topic();  // adds an entry for key_ to groups_, if memory allows
+  void erase_items(const std::string& key, std::initializer_list<StatName> names);
+  void sample_item(StatName name, std::string_view key, std::int64_t now_ms, std::uint64_t value,
+                   std::uint64_t times);
+  void sample_totals(std::int64_t now_ms, std::string_view cluster);
   bool has_capacity_for_item();
   bool has_capacity_for_counters();
 
@@ -181,13 +189,17 @@ class BrokerStats {
       group_budget_{"counters of groups"};
   GroupTopicStats uncounted_;  // a dummy entry for groups that exceed the memory budget
   std::array<StringMap<StatsItem>, 7> items_;
-  StatsItem puts_, found_, missed_, transferred_;
+  RecentRate puts_, found_, missed_, transferred_;
   Exists is_system_topic_ = [](std::string_view) { return false; };
   Day day_;
   std::int64_t day_number_ = -1;
   StringMap<TopicStats> topics_;
   StringMap<GroupTopicStats> groups_;
   StringMap<Watched> watched_;
+  BucketWalk kept_topics_, kept_groups_, sampled_topics_, sampled_groups_;
+  enum class Sampling : std::uint8_t { kNone, kTopics, kGroups };
+  Sampling sampling_ = Sampling::kNone;
+  bool has_capacity_ = true;  // for more items, in this round of sample()
   LastFound<TopicStats> last_topic_;
   std::string key_;
 };

@@ -22,7 +22,6 @@ void StatsItem::sample(std::int64_t now_ms, std::int64_t value, std::int64_t tim
   push(minute_, s, 10 * kSecond, 7);
   push(hour_, s, 600 * kSecond, 7);
   push(day_, s, 3600 * kSecond, 25);
-  push(recent_, s, 10 * kSecond, 61);
 }
 
 StatsWindow StatsItem::window(const std::vector<Sample>& samples) {
@@ -39,11 +38,16 @@ StatsWindow StatsItem::window(const std::vector<Sample>& samples) {
   return w;
 }
 
-double StatsItem::rate(std::int64_t seconds) const {
+void RecentRate::sample(std::int64_t now_ms, std::int64_t value) {
+  if (recent_.empty() && value != 0) sample(now_ms - 10 * kSecond, 0);
+  StatsItem::push(recent_, {now_ms, value, value}, 10 * kSecond, 61);
+}
+
+double RecentRate::rate(std::int64_t seconds) const {
   if (recent_.size() < 2) return 0;
-  const Sample& last = recent_.back();
+  const auto& last = recent_.back();
   const auto back = static_cast<std::size_t>(seconds / 10);
-  const Sample& first = recent_[recent_.size() > back ? recent_.size() - 1 - back : 0];
+  const auto& first = recent_[recent_.size() > back ? recent_.size() - 1 - back : 0];
   const std::int64_t ms = last.time_ms - first.time_ms;
   return ms > 0 ? static_cast<double>(last.value - first.value) * 1000 / static_cast<double>(ms)
                 : 0;

@@ -18,7 +18,7 @@ struct StatsWindow {
 class StatsItem {
  public:
   // The memory of an item with a full day of samples, including its key.
-  static constexpr std::size_t kBytes = 2800;
+  static constexpr std::size_t kBytes = 1300;
 
   // Call this every 10 s. `value` is the counter's total, and `times` is how often it was
   // increased.
@@ -26,10 +26,9 @@ class StatsItem {
   StatsWindow minute() const { return window(minute_); }
   StatsWindow hour() const { return window(hour_); }
   StatsWindow day() const { return window(day_); }
-  // Returns the counter's increase per second over the last `seconds`, which must be 10 to 600.
-  double rate(std::int64_t seconds) const;
 
  private:
+  friend class RecentRate;
   struct Sample {
     std::int64_t time_ms, value, times;
   };
@@ -38,7 +37,18 @@ class StatsItem {
                    std::size_t keep);
 
   std::vector<Sample> minute_, hour_, day_;
-  std::vector<Sample> recent_;  // the samples of the last ten minutes, 10 s apart
+};
+
+// The rates of a broker-wide counter for GET_BROKER_RUNTIME_INFO.
+class RecentRate {
+ public:
+  // Call this every 10 s, with the counter's total.
+  void sample(std::int64_t now_ms, std::int64_t value);
+  // Returns the counter's increase per second over the last `seconds`, which must be 10 to 600.
+  double rate(std::int64_t seconds) const;
+
+ private:
+  std::vector<StatsItem::Sample> recent_;  // the samples of the last ten minutes, 10 s apart
 };
 
 }  // namespace gantry::broker

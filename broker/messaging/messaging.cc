@@ -4,7 +4,6 @@
 #include "broker/common/memory_budgets.h"
 #include "broker/common/stats.h"
 #include "broker/messaging/pop/gone_leases.h"
-#include "protocol/light_queue.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -32,20 +31,6 @@ Messaging::Messaging(MessagingContext& context, replog::LogAppender log, index::
   context_.stats.set_system_topics([&storage = context_.storage](std::string_view topic) {
     return storage.system_topics().is_system_topic(topic);
   });
-}
-
-void Messaging::forget_deleted() {
-  storage::StoreView& storage = context_.storage;
-  const auto topic_exists = [&](std::string_view topic) {
-    return storage.proposals().find_topic(topic) != nullptr ||
-           storage.system_topics().is_system_topic(topic) || topic == protocol::kLightPrefix;
-  };
-  context_.stats.keep_only(topic_exists, [&](std::string_view group) {
-    return storage.proposals().find_group(group) != nullptr;
-  });
-  lag.expire();
-  timers.keep_counts_only(topic_exists);
-  transactions.keep_counts_only(topic_exists);
 }
 
 void Messaging::release_gone_leases() {

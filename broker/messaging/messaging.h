@@ -42,8 +42,6 @@ class Messaging final : private LifecycleListener {
   Messaging(MessagingContext& context, replog::LogAppender log, index::QueueStore& queues,
             Buckets& buckets, SharedSettings::AskVoter ask_voter);
 
-  // Drops the counters of deleted topics and groups. The owner calls it periodically.
-  void forget_deleted();
   // Ends the POP leases of messages that a purge or a deletion has just removed.
   void release_gone_leases();
 

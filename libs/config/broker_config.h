@@ -96,7 +96,7 @@ struct BrokerConfig {
   std::string http_address = "0.0.0.0";
   int http_port = 5557;  // 0: any free port
   std::string http_token_file;
-  int metrics_series_max = 50000;
+  int metrics_series_max = 250000;
   MetricsExporter metrics_exporter = MetricsExporter::kDisable;
   std::string metrics_label;  // see split_pairs()
   std::string metrics_prom_host;

@@ -506,14 +506,26 @@ Result<QueueOffset> ConsumeQueue::first_from(LogPosition log_begin) {
 
 Result<void> ConsumeQueue::trim(LogPosition log_begin) {
   if (min_ >= max_) return {};
+  GANTRY_TRY(advance_min(log_begin));
+  GANTRY_TRY(remove_trimmed_files());
+  return {};
+}
+
+Result<void> ConsumeQueue::advance_min(LogPosition log_begin) {
+  if (min_ >= max_) return {};
   const auto keep = first_from(log_begin);
   if (!keep) return std::unexpected(keep.error());
   min_ = *keep;
-  while (files_.size() > 1 && files_.front() + file_bytes_ <= min_.v * kEntryBytes) {
+  return {};
+}
+
+Result<std::size_t> ConsumeQueue::remove_trimmed_files() {
+  std::size_t removed = 0;
+  for (; files_.size() > 1 && files_.front() + file_bytes_ <= min_.v * kEntryBytes; ++removed) {
     GANTRY_TRY(remove_file(files_.front()));
     files_.erase(files_.begin());
   }
-  return {};
+  return removed;
 }
 
 Result<void> ConsumeQueue::destroy() {

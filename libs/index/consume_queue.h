@@ -100,6 +100,9 @@ class ConsumeQueue {
 
   // Moves min() behind entries whose position lies below `log_begin`; deletes whole files.
   Result<void> trim(LogPosition log_begin);
+  // The two halves of trim(). The second returns how many files it has deleted.
+  Result<void> advance_min(LogPosition log_begin);
+  Result<std::size_t> remove_trimmed_files();
   // Deletes all files.
   Result<void> destroy();
 

@@ -18,6 +18,26 @@ constexpr Logger kLog("queues");
 
 constexpr std::string_view kBoundsFileName = "gantry.bounds";  // no topic name has a dot
 constexpr std::size_t kRemovedAtOnceMax = 32;  // queues; each takes up to 1 ms on a busy disk
+constexpr WorkBudget::Cost kVisitCost{150}, kSyncNamesCost{1000};
+constexpr std::chrono::microseconds kFileCreationCost{100}, kFileRemovalCost{500};
+
+WorkBudget::Cost write_cost(const ConsumeQueue& queue) {
+  if (!queue.dirty()) return kVisitCost;
+  return queue.has_files() ? QueueStore::kFileAccessCost : kFileCreationCost;
+}
+
+void move_queues(std::vector<ConsumeQueue*>& from, std::vector<ConsumeQueue*>& to) {
+  if (to.empty()) return to.swap(from);
+  to.insert(to.end(), from.begin(), from.end());
+  from.clear();
+}
+
+std::vector<std::string> each_once(std::vector<std::string> names) {
+  std::ranges::sort(names);
+  const auto [twice, end] = std::ranges::unique(names);
+  names.erase(twice, end);
+  return names;
+}
 
 std::optional<std::int32_t> parse_queue_id(std::string_view name) {
   std::int32_t id = 0;
@@ -140,21 +160,42 @@ std::optional<StoreStamp> QueueStore::synced_stamp() const {
   return stamp && decode_queue_bounds(*stamp, bytes) ? stamp : std::nullopt;
 }
 
-std::string QueueStore::encode_bounds() {
-  SavedTopics topics;
-  for_each([&](std::string_view topic, std::int32_t id, const ConsumeQueue& queue) {
-    if (!queue.has_files()) return;
+// The bounds are those of different moments before their stamp. That is enough for check_bounds(),
+// because queues only grow meanwhile.
+bool QueueStore::gather_bounds(WorkBudget& budget) {
+  if (!bounds_walk_) {
+    const std::pair at(log_begin_, appended_);
+    if (!syncs_bounds_ || std::exchange(bounds_synced_at_, at) == at) return true;
+    bounds_walk_.emplace(BoundsWalk{{}, {}, false}).topics.reserve(topics_.size());
+  }
+  const auto add = [&](std::string_view topic, std::int32_t id, const ConsumeQueue& queue) {
+    if (!queue.has_files() && !queue.dirty()) return;
+    budget.spend(kVisitCost);
     const std::int64_t first = queue.min().v * ConsumeQueue::kEntryBytes / file_bytes_;
     const std::int64_t last = queue.max().v * ConsumeQueue::kEntryBytes / file_bytes_;
-    topics[std::string(topic)].push_back({id, static_cast<std::int32_t>(last - first + 1),
-                                          first * file_bytes_, queue.min(), queue.max()});
-  });
-  return encode_queue_bounds({log_begin_, appended_, file_bytes_}, topics);
+    bounds_walk_->topics[std::string(topic)].push_back(
+        {id, static_cast<std::int32_t>(last - first + 1), first * file_bytes_, queue.min(),
+         queue.max()});
+  };
+  if (!bounds_walk_->is_void && !walk(bounds_walk_->walk, budget, add)) return false;
+  // A replay does not repeat the deletion of a topic, so its directory must not come back.
+  sync_.directories.push_back(directory_);
+  sync_.bounds_path = bounds_walk_->is_void ? "" : synced_bounds_path();
+  sync_.bounds_stamp = {log_begin_, appended_, file_bytes_};
+  sync_.bounds = std::move(bounds_walk_->topics);
+  if (bounds_walk_->is_void) bounds_synced_at_ = {};
+  bounds_walk_.reset();
+  return true;
 }
 
 void QueueStore::forget() {
   last_found_.forget();
+  by_name_.clear();
   topics_.clear();
+  to_write_.clear();
+  to_sync_.clear();
+  sync_ = {};
+  bounds_walk_.reset();
   dirty_.clear();
   unsynced_.clear();
   trash_.clear();
@@ -192,7 +233,10 @@ ConsumeQueue& QueueStore::get(std::string_view topic, std::int32_t queue_id) {
   TopicQueues* queues = last_found_.get(topic);
   if (queues == nullptr) {
     auto it = topics_.find(topic);
-    if (it == topics_.end()) it = topics_.emplace(std::string(topic), TopicQueues{}).first;
+    if (it == topics_.end()) {
+      it = topics_.emplace(std::string(topic), TopicQueues{}).first;
+      by_name_.emplace(it->first, &it->second);
+    }
     queues = last_found_.remember(*it);
   }
   const auto index = static_cast<std::size_t>(queue_id);
@@ -230,8 +274,7 @@ std::size_t QueueStore::width(std::string_view topic) const {
 
 std::vector<std::string> QueueStore::topics() const {
   std::vector<std::string> names;
-  for (const auto& [name, queues] : topics_) names.push_back(name);
-  std::ranges::sort(names);
+  for (const auto& [name, queues] : by_name_) names.emplace_back(name);
   return names;
 }
 
@@ -242,6 +285,21 @@ void QueueStore::for_each(
       if (queues.by_id[i]) fn(name, static_cast<std::int32_t>(i), *queues.by_id[i]);
     }
   }
+}
+
+bool QueueStore::walk(
+    Walk& at, WorkBudget& budget,
+    const std::function<void(std::string_view, std::int32_t, ConsumeQueue&)>& fn) {
+  for (auto topic = by_name_.lower_bound(at.topic); topic != by_name_.end(); ++topic) {
+    if (topic->first != at.topic) at = {std::string(topic->first), 0};
+    for (const auto& queues = topic->second->by_id; at.next_id < queues.size(); ++at.next_id) {
+      if (budget.is_spent()) return false;
+      budget.spend(kVisitCost);
+      if (const auto& queue = queues[at.next_id])
+        fn(topic->first, static_cast<std::int32_t>(at.next_id), *queue);
+    }
+  }
+  return true;
 }
 
 void QueueStore::reset_next() {
@@ -298,16 +356,21 @@ void QueueStore::begin_anew(std::string_view topic, std::int32_t queue_id, Consu
 }
 
 Result<void> QueueStore::write_back() {
-  auto written = write_back_some(dirty_.size());
-  limit_memory();
+  WorkBudget all = WorkBudget::unlimited();
+  GANTRY_TRY(gather_sync(all));
+  std::size_t left = dirty_.size();
+  auto written = write_back_some(left, all);
+  limit_memory(all);
   return written;
 }
 
-Result<void> QueueStore::write_back_some(std::size_t queues_max) {
+Result<void> QueueStore::write_back_some(std::size_t& left, WorkBudget& budget) {
   Result<void> first_error;
-  const std::size_t count = std::min(queues_max, dirty_.size());
-  for (std::size_t i = 0; i < count; ++i) {
-    ConsumeQueue* const queue = dirty_[i];
+  left = std::min(left, dirty_.size());
+  std::size_t count = 0;
+  for (; left > 0 && !budget.is_spent(); --left) {
+    ConsumeQueue* const queue = dirty_[count++];
+    budget.spend(write_cost(*queue));
     if (auto written = queue->write_back(); !written) {
       if (first_error) first_error = std::move(written);
       dirty_.push_back(queue);
@@ -318,52 +381,91 @@ Result<void> QueueStore::write_back_some(std::size_t queues_max) {
   return first_error;
 }
 
-void QueueStore::limit_memory() {
-  if (appends_unweighed_ * QueueEntry::kBytes < kKeptBytesMax / 2) return;
-  appends_unweighed_ = 0;
-  if (memory_bytes() <= kKeptBytesMax) return;
-  for_each([](std::string_view, std::int32_t, ConsumeQueue& queue) { queue.free_written(); });
+bool QueueStore::limit_memory(WorkBudget& budget) {
+  if (!weighing_) {
+    if (appends_unweighed_ * QueueEntry::kBytes < kKeptBytesMax / 2) return true;
+    appends_unweighed_ = 0;
+    weighing_ = Weighing{{}, 0, false};
+  }
+  const auto visit = [&](std::string_view, std::int32_t, ConsumeQueue& queue) {
+    weighing_->bytes += queue.memory_bytes() + sizeof(ConsumeQueue);
+    if (!weighing_->frees) return;
+    budget.spend(kVisitCost);
+    queue.free_written();
+  };
+  while (walk(weighing_->walk, budget, visit)) {
+    if (weighing_->frees || weighing_->bytes <= kKeptBytesMax) {
+      weighing_.reset();
+      return true;
+    }
+    weighing_ = Weighing{{}, 0, true};
+  }
+  return false;
 }
 
 Result<QueueStore::SyncWork> QueueStore::begin_sync() {
-  SyncWork work;
-  work.up_to = appended_;
-  if (auto written = write_back(); !written) return std::unexpected(written.error());
-  std::ranges::sort(unsynced_);
-  const auto [from, to] = std::ranges::unique(unsynced_);
-  unsynced_.erase(from, to);
-  for (ConsumeQueue* queue : unsynced_) queue->take_unsynced(work.files, work.directories);
-  unsynced_.clear();
-  std::ranges::sort(work.directories);
-  const auto [twice, end] = std::ranges::unique(work.directories);
-  work.directories.erase(twice, end);
-  work.trash = std::exchange(trash_, {});
-  if (const std::pair at(log_begin_, appended_);
-      syncs_bounds_ && std::exchange(bounds_synced_at_, at) != at) {
-    // A replay does not repeat the deletion of a topic, so its directory must not come back.
-    work.directories.push_back(directory_);
-    work.bounds_path = synced_bounds_path();
-    work.bounds = encode_bounds();
+  GANTRY_TRY(write_back());
+  WorkBudget all = WorkBudget::unlimited();
+  if (std::exchange(bounds_walk_, std::nullopt)) bounds_synced_at_ = {};
+  prepare_sync(all);
+  GANTRY_TRY(gather_sync(all));
+  return take_sync();
+}
+
+bool QueueStore::prepare_sync(WorkBudget& budget) {
+  if (!gather_bounds(budget)) return false;
+  sync_.up_to = appended_;
+  move_queues(dirty_, to_write_);
+  move_queues(unsynced_, to_sync_);
+  const std::size_t count = std::min(to_write_.size() + to_sync_.size(), queue_count_);
+  sync_.files.reserve(2 * count);
+  sync_.directories.reserve(3 * count + 1);
+  return true;
+}
+
+Result<bool> QueueStore::gather_sync(WorkBudget& budget) {
+  while (!to_write_.empty() || !to_sync_.empty()) {
+    if (budget.is_spent()) return false;
+    const bool writes = !to_write_.empty();
+    std::vector<ConsumeQueue*>& list = writes ? to_write_ : to_sync_;
+    ConsumeQueue& queue = *list.back();
+    if (writes) {
+      budget.spend(write_cost(queue));
+      if (const auto written = queue.write_back(); !written) {
+        move_queues(to_write_, dirty_);
+        move_queues(to_sync_, unsynced_);
+        return std::unexpected(written.error());
+      }
+    }
+    budget.spend(queue.unsynced() ? kSyncNamesCost : kVisitCost);
+    queue.take_unsynced(sync_.files, sync_.directories);
+    list.pop_back();
   }
-  return work;
+  return true;
+}
+
+QueueStore::SyncWork QueueStore::take_sync() {
+  sync_.trash = std::exchange(trash_, {});
+  return std::exchange(sync_, {});
 }
 
 Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
-  for (const std::string& path : files) {
+  for (const std::string& path : each_once(files)) {
     auto file = fs.open(path, io::OpenMode::kReadWrite);
     // Retention or the deletion of its topic has taken the file meanwhile.
     if (!file && file.error().code == ErrorCode::kNotFound) continue;
     if (!file) return std::unexpected(file.error());
     GANTRY_TRY((*file)->sync());
   }
-  for (const std::string& directory : directories) {
+  for (const std::string& directory : each_once(directories)) {
     // A topic deleted meanwhile takes its directory along.
     const auto synced = fs.sync_directory(directory);
     if (!synced && synced.error().code != ErrorCode::kNotFound) return synced;
   }
-  if (!bounds.empty()) {
-    ignore_result(io::write_file_atomically(fs, bounds_path, bounds),
-                  "the older bounds still hold");
+  if (!bounds_path.empty()) {
+    ignore_result(
+        io::write_file_atomically(fs, bounds_path, encode_queue_bounds(bounds_stamp, bounds)),
+        "the older bounds still hold");
   }
   for (const std::string& directory : trash) {
     ignore_result(fs.remove_recursively(directory), "nothing reads it; the next start tries again");
@@ -372,14 +474,39 @@ Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
 }
 
 Result<void> QueueStore::trim(LogPosition log_begin) {
-  log_begin_ = log_begin;
-  repeated_.erase(repeated_.begin(), repeated_.lower_bound(log_begin));
-  Result<void> first_error;
-  for_each([&](std::string_view, std::int32_t, ConsumeQueue& queue) {
-    if (auto trimmed = queue.trim(log_begin); !trimmed && first_error) first_error = trimmed;
+  WorkBudget all = WorkBudget::unlimited();
+  Trim whole{log_begin};
+  prepare_trim(whole, all);
+  finish_trim(whole, all);
+  return whole.first_error;
+}
+
+bool QueueStore::prepare_trim(Trim& trim, WorkBudget& budget) {
+  if (trim.walk.topic.empty()) is_changed_since_trim_began_ = false;
+  const auto advance = [&](std::string_view, std::int32_t, ConsumeQueue& queue) {
+    if (queue.min() < queue.max()) budget.spend(kFileAccessCost);
+    if (auto moved = queue.advance_min(trim.log_begin); !moved && trim.first_error)
+      trim.first_error = std::move(moved);
     queue.relax();
+  };
+  if (!walk(trim.walk, budget, advance)) return false;
+  trim.walk = {};
+  return true;
+}
+
+bool QueueStore::finish_trim(Trim& trim, WorkBudget& budget) {
+  log_begin_ = trim.log_begin;
+  repeated_.erase(repeated_.begin(), repeated_.lower_bound(log_begin_));
+  return walk(trim.walk, budget, [&](std::string_view, std::int32_t, ConsumeQueue& queue) {
+    Result<void> moved;
+    if (is_changed_since_trim_began_) {  // a repair may have moved min() back
+      budget.spend(kFileAccessCost);
+      moved = queue.advance_min(log_begin_);
+    }
+    const auto removed = moved ? queue.remove_trimmed_files() : std::unexpected(moved.error());
+    budget.spend(kFileRemovalCost, removed.value_or(0));
+    if (!removed && trim.first_error) trim.first_error = std::unexpected(removed.error());
   });
-  return first_error;
 }
 
 // What was under way before the removal has been applied, and so is in the queue: more offsets than
@@ -387,8 +514,8 @@ Result<void> QueueStore::trim(LogPosition log_begin) {
 Result<void> QueueStore::remove_queue(TopicQueues& topic_queues, std::string_view topic,
                                       std::int32_t queue_id) {
   std::unique_ptr<ConsumeQueue>& queue = topic_queues.by_id[static_cast<std::size_t>(queue_id)];
-  std::erase(dirty_, queue.get());
-  std::erase(unsynced_, queue.get());
+  for (auto* list : {&dirty_, &unsynced_, &to_write_, &to_sync_}) std::erase(*list, queue.get());
+  if (bounds_walk_) bounds_walk_->is_void = true;
   --queue_count_;
   const std::unique_ptr<ConsumeQueue> removed = std::move(queue);
   if (removed->next() > removed->max()) {
@@ -426,6 +553,7 @@ Result<void> QueueStore::remove_topic(std::string_view topic) {
   if (empty) {
     last_found_.forget();
     place_count_ -= it->second.by_id.size();
+    by_name_.erase(it->first);
     topics_.erase(it);
   }
   const auto exists = fs_.exists(directory);

@@ -4,9 +4,12 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -16,6 +19,7 @@
 #include "base/result.h"
 #include "base/string_hash.h"
 #include "base/types.h"
+#include "base/work_budget.h"
 #include "index/consume_queue.h"
 
 namespace gantry::index {
@@ -24,6 +28,9 @@ class QueueStore {
  public:
   // What all queues together keep in memory of entries that are in their files as well.
   static constexpr std::size_t kKeptBytesMax = 16U << 20U;
+
+  // Estimates for a WorkBudget: reading or writing a queue's file, which is seldom open.
+  static constexpr std::chrono::microseconds kFileAccessCost{20};
 
   // `open_files_max`: 0 takes the queues' share of what the process may have open.
   QueueStore(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
@@ -56,6 +63,14 @@ class QueueStore {
       const std::function<void(std::string_view, std::int32_t, const ConsumeQueue&)>& fn) const {
     const_cast<QueueStore*>(this)->for_each(std::cref(fn));
   }
+  // The same in slices, by topic name and id. Queues may come and go between the calls, but not in
+  // `fn`. Returns true after the last queue.
+  struct Walk {
+    std::string topic;
+    std::size_t next_id = 0;
+  };
+  bool walk(Walk& at, WorkBudget& budget,
+            const std::function<void(std::string_view, std::int32_t, ConsumeQueue&)>& fn);
 
   // The committed record's entry. Everything that ends at or below `record_end` has been appended.
   // A later record with offset 0 begins the queue anew: its topic was deleted and made again, and
@@ -71,9 +86,10 @@ class QueueStore {
 
   // Writes new entries to the files. All queues are tried, and the first error is returned.
   Result<void> write_back();
-  // The same in parts, for the queues that have waited longest. limit_memory() follows the last.
-  Result<void> write_back_some(std::size_t queues_max);
-  void limit_memory();
+  // The same in slices, for the `left` queues that have waited longest. Counts `left` down.
+  Result<void> write_back_some(std::size_t& left, WorkBudget& budget);
+  // Follows a write-back. Returns true when it has finished.
+  bool limit_memory(WorkBudget& budget);
   std::size_t dirty_count() const { return dirty_.size(); }  // queues that may have such entries
   // What has to be synced so that everything appended so far is on disk; any thread may do it.
   // Files are named and opened one at a time (docs/adr/0008-several-syncs.md).
@@ -81,15 +97,31 @@ class QueueStore {
     LogPosition up_to;
     std::vector<std::string> files;
     std::vector<std::string> directories;
-    std::vector<std::string> trash;   // directories of large topics that were removed
-    std::string bounds_path, bounds;  // see check_bounds(); empty: they have not changed
+    std::vector<std::string> trash;  // directories of large topics that were removed
+    std::string bounds_path;         // see check_bounds(); empty: they have not changed
+    StoreStamp bounds_stamp;
+    SavedTopics bounds;
     Result<void> run(io::FileSystem& fs) const;
   };
   // Writes back and hands over the work. After work.run() has succeeded: complete_sync().
   Result<SyncWork> begin_sync();
+  // The same in slices. Call each of the first two until it returns true. The work covers what was
+  // appended when prepare_sync() did. After an error, begin again: nothing is forgotten.
+  bool prepare_sync(WorkBudget& budget);
+  Result<bool> gather_sync(WorkBudget& budget);
+  SyncWork take_sync();
   void complete_sync(const SyncWork& work) { durable_ = std::max(durable_, work.up_to); }
   LogPosition durable_up_to() const { return durable_; }
   Result<void> trim(LogPosition log_begin);
+  // The same in slices. prepare_trim() comes before the log files are deleted, so that no reader is
+  // led to them, and finish_trim() after. Call each until it returns true.
+  struct Trim {
+    LogPosition log_begin;
+    Walk walk{};
+    Result<void> first_error{};
+  };
+  bool prepare_trim(Trim& trim, WorkBudget& budget);
+  bool finish_trim(Trim& trim, WorkBudget& budget);
   // Offsets that have been given to messages under way stay theirs. The files of a topic with many
   // queues are only moved away, and the next SyncWork deletes them.
   Result<void> remove_topic(std::string_view topic);
@@ -105,7 +137,10 @@ class QueueStore {
   // Of these saved bounds; nullopt: there are none, or they are corrupt.
   std::optional<StoreStamp> synced_stamp() const;
   // The queue was changed directly, so the next sync must include it.
-  void mark_changed(ConsumeQueue& queue) { dirty_.push_back(&queue); }
+  void mark_changed(ConsumeQueue& queue) {
+    dirty_.push_back(&queue);
+    is_changed_since_trim_began_ = true;
+  }
   // Records that got no entry because they repeat a step, such as a timer's delivery. Those from
   // before this start are not known.
   void note_repeated(LogPosition position) { repeated_.insert(position); }
@@ -123,7 +158,7 @@ class QueueStore {
   };
   std::string bounds_path() const;
   std::string synced_bounds_path() const { return directory_ + ".bounds"; }
-  std::string encode_bounds();
+  bool gather_bounds(WorkBudget& budget);
   Result<SavedTopics> take_saved_bounds(const StoreStamp& stamp);
   Result<void> load_topic(const std::string& topic, const StoreStamp& stamp, bool writes_lost);
   std::string trash_directory() const { return directory_ + ".removed"; }
@@ -140,8 +175,25 @@ class QueueStore {
   const std::int64_t file_bytes_;
   OpenFiles open_files_;
   StringMap<TopicQueues> topics_;
-  std::vector<ConsumeQueue*> dirty_;  // may hold queues that are clean again
+  std::map<std::string_view, TopicQueues*> by_name_;  // of topics_
+  std::vector<ConsumeQueue*> dirty_;                  // may hold queues that are clean again
   std::vector<ConsumeQueue*> unsynced_;
+  // What prepare_sync() has taken from the two lists, and gather_sync() has not added to sync_ yet.
+  std::vector<ConsumeQueue*> to_write_, to_sync_;
+  SyncWork sync_;
+  struct BoundsWalk {
+    Walk walk;
+    SavedTopics topics;
+    bool is_void = false;  // a queue was removed meanwhile
+  };
+  std::optional<BoundsWalk> bounds_walk_;
+  struct Weighing {
+    Walk walk;
+    std::size_t bytes = 0;
+    bool frees = false;
+  };
+  std::optional<Weighing> weighing_;
+  bool is_changed_since_trim_began_ = false;
   std::vector<std::string> trash_;  // for the next SyncWork
   std::uint64_t trashed_ = 0;       // gives them their names
   std::size_t queue_count_ = 0, place_count_ = 0;

@@ -10,6 +10,7 @@
 #include <limits>
 #include <map>
 #include <mutex>
+#include <set>
 #include <sstream>
 #include <unordered_map>
 #include <variant>
@@ -50,7 +51,9 @@ void fill_histogram(prometheus::ClientMetric& metric, std::span<const double> bo
 // One scrape in progress: sums per family and label set.
 class Collection final : public Sink {
  public:
-  explicit Collection(const Labels& common) : common_(common) {}
+  explicit Collection(const Labels& common) {
+    for (const Label& label : common) common_.push_back(&*labels_.insert(label).first);
+  }
 
   void sample(const MetricSpec& spec, Labels labels, double value) override {
     Family* family = find(spec);
@@ -67,34 +70,68 @@ class Collection final : public Sink {
     add_to(family->series[complete(std::move(labels))].histogram, snapshot);
   }
 
-  std::string text() const {
-    std::vector<prometheus::MetricFamily> families;
-    families.reserve(families_.size());
-    for (const auto& [name, family] : families_) families.push_back(convert(family));
-    std::ostringstream out;
-    prometheus::TextSerializer().Serialize(out, families);
-    return std::move(out).str();
+  // Converts a few series at a time and frees them, because their Prometheus form is large.
+  std::string take_text() {
+    std::string text;
+    text.reserve(text_bytes_max());
+    for (auto& [name, family] : families_) {
+      for (bool is_first = true; !family.series.empty(); is_first = false) {
+        std::ostringstream out;
+        prometheus::TextSerializer().Serialize(out, {take_some(family)});
+        std::string_view lines = out.view();
+        while (!is_first && lines.starts_with('#')) lines.remove_prefix(lines.find('\n') + 1);
+        text += lines;
+      }
+    }
+    return text;
   }
 
   void copy_to(Sink& sink) const {
     for (const auto& [name, family] : families_) {
-      for (const auto& [labels, value] : family.series) {
+      for (const auto& [key, value] : family.series) {
+        Labels labels;
+        for (const Label* label : key) labels.push_back(*label);
         family.spec->type == MetricType::kHistogram
-            ? sink.histogram(*family.spec, labels, value.histogram)
-            : sink.sample(*family.spec, labels, value.value);
+            ? sink.histogram(*family.spec, std::move(labels), value.histogram)
+            : sink.sample(*family.spec, std::move(labels), value.value);
       }
     }
   }
 
  private:
+  using Label = Labels::value_type;
+  using Key = std::vector<const Label*>;  // into labels_, sorted
+  struct ByLabels {
+    bool operator()(const Label* a, const Label* b) const { return a != b && *a < *b; }
+    bool operator()(const Key& a, const Key& b) const {
+      return std::ranges::lexicographical_compare(a, b, *this);
+    }
+  };
   struct Value {
     double value = 0;
     HistogramSnapshot histogram;
   };
   struct Family {
     const MetricSpec* spec;
-    std::map<Labels, Value> series;
+    std::map<Key, Value, ByLabels> series;
   };
+
+  // A generous estimate, so that the text does not have to move. Unused pages take no memory.
+  std::size_t text_bytes_max() const {
+    constexpr std::size_t kLineBytes = 48, kLabelBytes = 4, kSumAndCount = 2;
+    std::size_t bytes = 0;
+    for (const auto& [name, family] : families_) {
+      bytes += 2 * (name.size() + kLineBytes) + family.spec->help.size();
+      for (const auto& [key, value] : family.series) {
+        std::size_t line = name.size() + kLineBytes;
+        for (const Label* label : key)
+          line += label->first.size() + label->second.size() + kLabelBytes;
+        const std::size_t buckets = value.histogram.counts.size();
+        bytes += line * (buckets == 0 ? 1 : buckets + kSumAndCount);
+      }
+    }
+    return bytes;
+  }
 
   // The family of that name, or nullptr if the name is already taken by another shape: one name
   // with two types would make the whole exposition unreadable.
@@ -107,24 +144,30 @@ class Collection final : public Sink {
     return &at->second;
   }
 
-  Labels complete(Labels labels) const {
-    for (const auto& label : common_) {
+  Key complete(Labels labels) {
+    Key key;
+    key.reserve(labels.size() + common_.size());
+    for (Label& label : labels) key.push_back(&*labels_.insert(std::move(label)).first);
+    for (const Label* label : common_) {
       const bool own = std::ranges::any_of(
-          labels, [&](const auto& other) { return other.first == label.first; });
-      if (!own) labels.push_back(label);
+          key, [&](const Label* other) { return other->first == label->first; });
+      if (!own) key.push_back(label);
     }
-    std::ranges::sort(labels);
-    return labels;
+    std::ranges::sort(key, ByLabels());
+    return key;
   }
 
-  static prometheus::MetricFamily convert(const Family& family) {
+  static prometheus::MetricFamily take_some(Family& family) {
+    constexpr std::size_t kSeriesAtOnce = 256;
     prometheus::MetricFamily out;
     out.name = family.spec->name;
     out.help = family.spec->help;
     out.type = to_prometheus(family.spec->type);
-    for (const auto& [labels, value] : family.series) {
+    while (!family.series.empty() && out.metric.size() < kSeriesAtOnce) {
+      const auto series = family.series.extract(family.series.begin());
+      const Value& value = series.mapped();
       prometheus::ClientMetric metric;
-      for (const auto& [name, text] : labels) metric.label.push_back({name, text});
+      for (const Label* label : series.key()) metric.label.push_back({label->first, label->second});
       switch (family.spec->type) {
         case MetricType::kCounter:
           metric.counter.value = value.value;
@@ -141,7 +184,8 @@ class Collection final : public Sink {
     return out;
   }
 
-  const Labels& common_;
+  std::set<Label> labels_;  // each is stored once, however many series have it
+  Key common_;
   std::map<std::string_view, Family> families_;
 };
 
@@ -266,7 +310,7 @@ std::shared_ptr<void> Registry::add_collector(Collector collector) {
 std::string Registry::scrape() {
   Collection collection(state_->common);
   state_->collect_all(collection);
-  return collection.text();
+  return collection.take_text();
 }
 
 void Registry::collect(Sink& sink) {

@@ -5,6 +5,8 @@
 
 #include <chrono>
 
+#include "runtime/longest_iteration.h"
+
 namespace gantry::runtime {
 
 class IterationBudget {
@@ -16,9 +18,14 @@ class IterationBudget {
   // Starts timing one connection, and returns its deadline.
   Clock::time_point begin() {
     began_ = Clock::now();
+    LongestIteration::of_this_thread().begin_requests(began_);
     return began_ + (spent_ < kForAll ? for_each_ : kMoment);
   }
-  void end() { spent_ += Clock::now() - began_; }
+  void end() {
+    const Clock::time_point now = Clock::now();
+    spent_ += now - began_;
+    LongestIteration::of_this_thread().end_requests(now);
+  }
   void end_iteration() { spent_ = {}; }
 
  private:

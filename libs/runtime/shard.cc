@@ -20,6 +20,7 @@
 
 #include "logging/log.h"
 #include "runtime/iteration_hooks.h"
+#include "runtime/longest_iteration.h"
 #include "runtime/time_slice.h"
 #include "runtime/timer.h"
 #include "runtime/worker.h"
@@ -168,6 +169,7 @@ void Shard::Impl::end_iteration() {
   in_iteration_end = true;
   const bool more = hooks.run();
   in_iteration_end = false;
+  LongestIteration::of_this_thread().end_iteration();
   if (more) post_iteration_end();
 }
 
@@ -266,7 +268,9 @@ std::unique_ptr<Timer> Shard::every(std::chrono::milliseconds period, Task task)
 
 void Shard::schedule(IterationHook& hook) {
   impl_->check_thread();
-  if (impl_->hooks.add(hook) && !impl_->in_iteration_end) impl_->post_iteration_end();
+  if (!impl_->hooks.add(hook) || impl_->in_iteration_end) return;
+  LongestIteration::of_this_thread().expect_end();
+  impl_->post_iteration_end();
 }
 
 void Shard::unschedule(IterationHook& hook) {

@@ -6,6 +6,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <utility>
 
+#include "runtime/longest_iteration.h"
+
 namespace gantry::runtime {
 namespace {
 
@@ -24,24 +26,31 @@ struct State {
 
 void arm(std::shared_ptr<State> state);
 
+steady_timer::time_point note_end(const State& state) {
+  const auto now = steady_timer::clock_type::now();
+  LongestIteration::of_this_thread().note(state.timer.expiry(), now);
+  return now;
+}
+
 void fire(const std::shared_ptr<State>& state) {
   if (!state->active) return;
   if (state->period.count() == 0) {
     state->active = false;
     Shard::Task task = std::move(state->task);
     task();
+    note_end(*state);
     return;
   }
   state->running = true;
   state->task();
   state->running = false;
+  const auto now = note_end(*state);
   if (!state->active) {
     state->task = nullptr;  // cancelled by its own function
     return;
   }
   // A late timer continues from now on instead of catching up in a burst.
-  const auto next =
-      std::max(state->timer.expiry(), steady_timer::clock_type::now() - state->period);
+  const auto next = std::max(state->timer.expiry(), now - state->period);
   state->timer.expires_at(next + state->period);
   arm(state);
 }

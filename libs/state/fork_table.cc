@@ -42,9 +42,13 @@ void ForkTable::add_deleted(const std::string& topic, DeletedTopic deleted) {
   deleted_.emplace(topic, std::move(deleted));
 }
 
+bool ForkTable::expires_some(std::int64_t wall_ms) const {
+  return oldest_ms_ < saturating_add(wall_ms, -kKeptForMs);
+}
+
 void ForkTable::expire(std::int64_t wall_ms) {
+  if (!expires_some(wall_ms)) return;
   const std::int64_t limit_ms = saturating_add(wall_ms, -kKeptForMs);
-  if (oldest_ms_ >= limit_ms) return;
   ForkTable old = std::exchange(*this, {});
   for (Fork& fork : old.forks_) {
     if (fork.wall_ms >= limit_ms) add(std::move(fork));

@@ -48,6 +48,7 @@ class ForkTable {
 
   void add(Fork fork);
   void add_deleted(const std::string& topic, DeletedTopic deleted);
+  bool expires_some(std::int64_t wall_ms) const;
   void expire(std::int64_t wall_ms);
 
   std::vector<Fork> forks_;

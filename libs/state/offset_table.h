@@ -22,7 +22,7 @@ class OffsetTable {
     QueueOffset offset;
     bool pending_reset = false;  // the next pull of the queue is answered with OFFSET_RESET
   };
-  using Tree = QueueTree<Entry>;
+  using Tree = QueueTree<Entry, RowOrder::kKept>;
 
   std::optional<QueueOffset> committed(std::string_view group, std::string_view topic,
                                        std::int32_t queue_id) const;

@@ -51,7 +51,7 @@ class PopWindow {
 
 class PopTable {
  public:
-  using Tree = QueueTree<PopWindow>;
+  using Tree = QueueTree<PopWindow, RowOrder::kKept>;
 
   const PopWindow* find(std::string_view group, std::string_view topic,
                         std::int32_t queue_id) const {

@@ -6,23 +6,59 @@
 #include <cstdint>
 #include <iterator>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_set>
 #include <utility>
 
 #include "base/string_hash.h"
+#include "base/work_budget.h"
 #include "state/offset_load.h"
 
 namespace gantry::state {
 
 using TopicNames = std::unordered_set<std::string_view>;
 
-template <class V>
+using GroupAndTopic = std::pair<std::string_view, std::string_view>;
+// The next group and topic of a walk in slices.
+using RowCursor = std::pair<std::string, std::string>;
+// Whether a tree also keeps its pairs of group and topic sorted, so that it can be walked in
+// slices.
+enum class RowOrder : std::uint8_t { kNone, kKept };
+
+template <class V, RowOrder kOrder = RowOrder::kNone>
 class QueueTree {
  public:
   using Queues = std::map<std::int32_t, V>;
   using Topics = StringMap<Queues>;
+
+  // The values of one group in one topic.
+  struct Row {
+    const std::string& group() const { return *group_name; }
+    const std::string& topic() const { return of_topic->first; }
+    const Queues& queues() const { return of_topic->second; }
+
+    const std::string* group_name;
+    const typename Topics::value_type* of_topic;
+  };
+  struct ByNames {
+    using is_transparent = void;
+    bool operator()(const auto& a, const auto& b) const { return names(a) < names(b); }
+    static GroupAndTopic names(const Row& row) { return {row.group(), row.topic()}; }
+    static GroupAndTopic names(const GroupAndTopic& key) { return key; }
+  };
+  // It points into the tree, so it cannot be copied.
+  struct Rows : std::set<Row, ByNames> {
+    Rows() = default;
+    Rows(Rows&&) noexcept = default;
+    Rows& operator=(Rows&&) noexcept = default;
+  };
+  const Rows& rows() const
+    requires(kOrder == RowOrder::kKept)
+  {
+    return rows_;
+  }
 
   const Topics* topics(std::string_view group) const {
     const auto it = groups_.find(group);
@@ -62,7 +98,7 @@ class QueueTree {
     const auto by_queue = by_topic->second.find(topic);
     if (by_queue == by_topic->second.end() || by_queue->second.erase(queue_id) == 0) return false;
     recount(group, topic, by_queue->second.size() + 1, by_queue->second.size());
-    if (by_queue->second.empty()) by_topic->second.erase(by_queue);
+    if (by_queue->second.empty()) erase_topic(group, by_topic->second, topic);
     if (by_topic->second.empty()) groups_.erase(by_topic);
     return true;
   }
@@ -75,7 +111,7 @@ class QueueTree {
   bool erase_group(std::string_view group) {
     const auto it = groups_.find(group);
     if (it == groups_.end()) return false;
-    for (const auto& [topic, queues] : it->second) recount(group, topic, queues.size(), 0);
+    for (const auto& [topic, queues] : it->second) forget_row(group, topic, queues);
     groups_.erase(it);
     return true;
   }
@@ -118,6 +154,35 @@ class QueueTree {
       for (auto& [topic, by_queue] : by_topic) visit(group, topic, by_queue);
     }
   }
+  // The same in slices, and in order. Returns true after the last row.
+  template <class Visit>
+  bool walk(RowCursor& next, WorkBudget& budget, Visit&& visit) const {
+    constexpr WorkBudget::Cost kQueueCost{1000};
+    for (auto row = rows().lower_bound(GroupAndTopic(next)); row != rows().end(); ++row) {
+      if (budget.is_spent()) {
+        next = {row->group(), row->topic()};
+        return false;
+      }
+      budget.spend(kQueueCost, row->queues().size());
+      visit(row->group(), row->topic(), row->queues());
+    }
+    return true;
+  }
+  // visit(group, topic) for these topics. Costs as much as erase_topics().
+  template <class Visit>
+  void for_each_of(const TopicNames& names, Visit&& visit) const {
+    for (const auto& [group, by_topic] : groups_) {
+      if (names.size() < by_topic.size()) {
+        for (const std::string_view name : names) {
+          if (by_topic.contains(name)) visit(group, name);
+        }
+        continue;
+      }
+      for (const auto& entry : by_topic) {
+        if (names.contains(entry.first)) visit(group, entry.first);
+      }
+    }
+  }
 
  private:
   Queues& queues_of(std::string_view group, std::string_view topic) {
@@ -126,13 +191,14 @@ class QueueTree {
     auto by_queue = by_topic->second.find(topic);
     if (by_queue == by_topic->second.end()) {
       by_queue = by_topic->second.try_emplace(std::string(topic)).first;
+      if constexpr (kOrder == RowOrder::kKept) rows_.insert(Row{&by_topic->first, &*by_queue});
     }
     return by_queue->second;
   }
   bool erase_topic(std::string_view group, Topics& by_topic, std::string_view topic) {
     const auto it = by_topic.find(topic);
     if (it == by_topic.end()) return false;
-    recount(group, topic, it->second.size(), 0);
+    forget_row(group, topic, it->second);
     by_topic.erase(it);
     return true;
   }
@@ -143,9 +209,13 @@ class QueueTree {
     }
     std::erase_if(by_topic, [&](const auto& entry) {
       if (!names.contains(entry.first)) return false;
-      recount(group, entry.first, entry.second.size(), 0);
+      forget_row(group, entry.first, entry.second);
       return true;
     });
+  }
+  void forget_row(std::string_view group, std::string_view topic, const Queues& queues) {
+    recount(group, topic, queues.size(), 0);
+    if constexpr (kOrder == RowOrder::kKept) rows_.erase(rows_.find(GroupAndTopic(group, topic)));
   }
   void recount(std::string_view group, std::string_view topic, std::size_t queues_before,
                std::size_t queues_now) {
@@ -154,6 +224,7 @@ class QueueTree {
   }
 
   StringMap<Topics> groups_;
+  Rows rows_;
   OffsetLoad load_;
 };
 

@@ -124,6 +124,8 @@ Result<void> StateMachine::load_snapshot_in_place(const io::Spool& body) {
 }
 
 void StateMachine::take_tables(StateMachine&& from) {
+  hasher_.reset();
+  keep_all_tables();
   topics_ = std::move(from.topics_);
   groups_ = std::move(from.groups_);
   offsets_ = std::move(from.offsets_);

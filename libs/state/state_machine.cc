@@ -50,12 +50,14 @@ Result<void> StateMachine::apply(LogPosition record_end, std::string_view comman
                       release_too_old(fmt::format("the command record ending at {}", record_end.v),
                                       command.feature_level(), supported_level_));
   }
+  keep_rows_for(command);
   if (auto applied = apply_command(record_end, command); !applied) {
     Error error = std::move(applied).error();
     error.message = fmt::format("command record ending at {}: {}", record_end.v, error.message);
     return std::unexpected(std::move(error));
   }
   assert(feature_level_ <= supported_level_);
+  if (forks_.expires_some(command.timestamp_ms())) keep_table(Table::kForks);
   forks_.expire(command.timestamp_ms());
   applied_ = record_end;
   return {};
@@ -403,6 +405,7 @@ void StateMachine::apply_lite(LogPosition record_end, const LiteMessage& message
   applied_ = std::max(applied_, record_end);
   constexpr QueueOffset kOffsetMax(std::int64_t{1} << 56);  // only a forged record has more
   if (message.offset >= kOffsetMax) return;
+  keep_row(Table::kLites, message.topic, message.lite);
   if (message.topic == LiteTable::kLightQueues) {
     if (feature_level_ >= kLightQueuesLevel && protocol::is_valid_light_queue_name(message.lite)) {
       // Without the link, the table keeps the place of the queue's last message before the fork.
@@ -454,6 +457,7 @@ Result<void> StateMachine::apply_change_rules(const proto::Command& command) {
 bool StateMachine::forget_progress(std::span<const std::string> topics) {
   if (topics.empty()) return false;
   const TopicNames names(topics.begin(), topics.end());
+  keep_progress(names);
   const bool had_offsets = offsets_.remove(names);
   pops_.drop(names);
   // Also without committed offsets: a leader may hold some that are not in the log yet.
@@ -574,6 +578,7 @@ StateMachine::StepResult StateMachine::apply_timer_step(LogPosition record_end,
                                                         const TimerKey& timer) {
   if (record_end <= applied_) return StepResult::kAlreadyApplied;
   applied_ = record_end;
+  keep_table(Table::kReplacedTimers);
   return timers_.deliver(timer) ? StepResult::kApplied : StepResult::kDuplicate;
 }
 
@@ -604,8 +609,10 @@ void StateMachine::apply_membership(const raft::MembershipLog::Entry& entry) {
 }
 
 void StateMachine::apply_compare_state(LogPosition record_end, const proto::Command& command) {
-  const StateDigest own = last_digest_;
-  last_digest_ = {record_end, digest()};
+  const StateDigest own = last_digest();
+  last_digest_ = {record_end, 0};
+  hasher_ = std::make_unique<StateHasher>(*this);
+  notify([](Listener& listener) { listener.on_digest_begun(); });
   if (own.position.v == 0 || own.position.v != command.compare_state().position()) return;
   const std::uint64_t leaders = command.compare_state().digest();
   notify([&](Listener& listener) { listener.on_state_compared(own, leaders); });
@@ -638,10 +645,11 @@ Result<void> StateMachine::apply_set_queue_ends(const proto::Command& command) {
 }
 
 void StateMachine::restart_at(LogPosition end) {
+  keep_all_tables();
   topics_.restart_at(end);
   tier_.restart_at(end);
   applied_ = std::min(applied_, end);
-  if (last_digest_.position > end) last_digest_ = {};
+  if (last_digest().position > end) last_digest_ = {};
   epochs_.truncate(end);
   std::erase_if(terms_, [end](const lineage::TermBegin& term) { return term.start >= end; });
 }

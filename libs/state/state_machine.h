@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,6 +35,7 @@
 #include "state/offset_table.h"
 #include "state/pop_table.h"
 #include "state/quota_table.h"
+#include "state/state_encoder.h"
 #include "state/subscription_table.h"
 #include "state/tier_table.h"
 #include "state/timer_table.h"
@@ -68,6 +70,8 @@ class StateMachine {
     virtual void on_topics_forgotten(const TopicNames& /*names*/) {}
     virtual void on_trim(LogPosition /*position*/) {}
     virtual void on_feature_level(std::int32_t /*level*/) {}
+    // The state is being hashed for a comparison. See continue_digest().
+    virtual void on_digest_begun() {}
     // Reports the hashes of this member's state and of the leader's, both taken at `own.position`.
     virtual void on_state_compared(const StateDigest& /*own*/, std::uint64_t /*leaders*/) {}
     // Any table might have changed: a snapshot was loaded, or Apache RocketMQ's metadata imported.
@@ -89,8 +93,8 @@ class StateMachine {
   void add_listener(Listener* listener);
   void remove_listener(Listener* listener);
 
-  // Sets a callback that runs periodically while a snapshot or digest is encoded, which can take
-  // long. `call` must not change the state.
+  // Sets a callback that runs periodically while much of the state is encoded at once, which can
+  // take long. `call` must not change the state.
   void while_encoding(std::function<void()> call) { while_encoding_ = std::move(call); }
 
   // Applies a command record's body. Fails with kUnsupported if the command needs a higher feature
@@ -180,7 +184,11 @@ class StateMachine {
 
   // The hash of this member's state when the members last compared their states. Not replicated.
   // Its position is 0 if no comparison has happened since the state was loaded.
-  const StateDigest& last_digest() const { return last_digest_; }
+  // Completes the hash if continue_digest() has not.
+  const StateDigest& last_digest() const;
+  // Computes some more of last_digest(). Returns true when it is complete.
+  bool continue_digest(WorkBudget& budget) const;
+  bool is_digesting() const { return hasher_ != nullptr; }
   // Returns a hash of the contents of all tables, excluding applied(). It scans every table.
   std::uint64_t digest() const;
 
@@ -197,6 +205,18 @@ class StateMachine {
   Result<void> load_snapshot_in_place(const io::Spool& body);
 
  private:
+  friend class StateEncoder;
+  // Every change of a Table must be preceded by one of these calls.
+  void keep_rows_for(const proto::Command& command);
+  void keep_rows_of_deleted_topics(const proto::Command& command);
+  void keep_rows_of_deleted_group(std::string_view group);
+  void keep_row(Table table, std::string_view name, std::string_view second = {});
+  void keep_transaction(LogPosition half);
+  void keep_progress(std::string_view group, std::string_view topic);
+  void keep_progress(const TopicNames& topics);
+  void keep_table(Table table);
+  void keep_all_tables();
+
   Result<void> apply_command(LogPosition record_end, const proto::Command& command);
   Result<void> apply_put_topics(LogPosition record_end, const proto::Command& command);
   void apply_delete_topics(const proto::Command& command);
@@ -240,7 +260,6 @@ class StateMachine {
   Result<void> apply_import(LogPosition record_end, const proto::Command& command);
   void begin_import(const proto::Command& command);
 
-  void serialize(LogPosition applied, const std::function<void(std::string_view)>& take) const;
   void take_tables(StateMachine&& from);
   Result<void> load_lists(const proto::Snapshot& in);
   Result<void> load_single_values(const proto::Snapshot& in);
@@ -283,7 +302,9 @@ class StateMachine {
   std::int32_t feature_level_ = kBaseFeatureLevel;
   std::int32_t import_next_part_ = 0;
   LogPosition last_import_;
-  StateDigest last_digest_;
+  mutable std::vector<StateEncoder*> encoders_;
+  mutable StateDigest last_digest_;
+  mutable std::unique_ptr<StateHasher> hasher_;  // set while last_digest_ lacks its hash
   std::vector<Listener*> listeners_;
   std::function<void()> while_encoding_;
 };

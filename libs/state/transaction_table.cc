@@ -71,6 +71,7 @@ StateMachine::StepResult StateMachine::apply_half(LogPosition record_end, OpenTr
   if (record_end <= applied_) return StepResult::kAlreadyApplied;
   applied_ = record_end;
   if (feature_level_ < kTransactionsLevel) return StepResult::kDuplicate;
+  keep_transaction(half.position);
   return transactions_.put(std::move(half)) ? StepResult::kApplied : StepResult::kDuplicate;
 }
 
@@ -78,6 +79,7 @@ StateMachine::StepResult StateMachine::apply_transaction_end(LogPosition record_
                                                              LogPosition half) {
   if (record_end <= applied_) return StepResult::kAlreadyApplied;
   applied_ = record_end;
+  keep_transaction(transactions_.current(half));
   return transactions_.remove(half) ? StepResult::kApplied : StepResult::kDuplicate;
 }
 
@@ -88,6 +90,8 @@ StateMachine::StepResult StateMachine::apply_transaction_move(LogPosition record
   applied_ = record_end;
   const OpenTransaction* const open = transactions_.find(half);
   if (open == nullptr) return StepResult::kDuplicate;
+  keep_transaction(open->position);
+  keep_transaction(to.position);
   OpenTransaction moved = *open;
   transactions_.remove(half);
   if (moved.former.size() >= kFormerPlacesMax) moved.former.erase(moved.former.begin() + 1);
@@ -102,7 +106,11 @@ void StateMachine::apply_transaction_ends(LogPosition record_end,
                                           std::span<const QueueOffset> halves) {
   if (record_end <= applied_) return;
   applied_ = record_end;
-  for (const QueueOffset half : halves) transactions_.remove(half);
+  for (const QueueOffset half : halves) {
+    if (const auto at = transactions_.by_offset_.find(half); at != transactions_.by_offset_.end())
+      keep_transaction(at->second);
+    transactions_.remove(half);
+  }
 }
 
 void StateMachine::apply_count_checks(const proto::Command& command) {

@@ -15,7 +15,7 @@ constexpr Logger kLog("storage");
 constexpr std::chrono::milliseconds kCheckpointPeriod{5000};
 // Of the shard's time, encoding the state for timed checkpoints takes at most one part in so many.
 constexpr std::int64_t kEncodingShare = 50;
-constexpr std::int64_t kLongEncodingUs = 200'000;
+constexpr std::size_t kSnapshotPieceBytes = 64U << 10;  // handed to the upkeep thread at a time
 
 void warn(const Error& error) {
   static RateLimit limit(30000);
@@ -35,10 +35,16 @@ struct Checkpoints::Work {
   replog::Checkpoint record;
 };
 
-Checkpoints::Checkpoints(Parts& parts, WriteBack& write_back)
-    : parts_(parts), write_back_(write_back) {
-  parts.state.add_listener(this);
-}
+// The part of a checkpoint that stays on the shard.
+struct Checkpoints::Draft {
+  std::shared_ptr<Work> work = std::make_shared<Work>();
+  std::optional<state::StateEncoder> encoder;
+  std::string encoded;  // not in work->snapshot yet
+  std::int64_t encoding_us = 0;
+  Result<void> status;
+};
+
+Checkpoints::Checkpoints(Parts& parts) : parts_(parts) { parts.state.add_listener(this); }
 
 Checkpoints::~Checkpoints() {
   lifetime_.end();
@@ -53,47 +59,57 @@ void Checkpoints::start() {
   });
 }
 
-Result<Checkpoints::Work> Checkpoints::begin(bool clean) {
-  replog::Log& log = *parts_.log;
-  Work work;
-  work.position = log.committed();
+// From here on, records that are applied change nothing in this checkpoint.
+void Checkpoints::fix_position(Draft& draft) {
+  Work& work = *draft.work;
+  work.position = parts_.log->committed();
   work.trim = trim_wanted_;
   parts_.state.advance(work.position);
-  // Both are written before either says what it wants synced: it says so once.
-  GANTRY_TRY(parts_.queues.write_back());
+  const auto newest = parts_.snapshots.durable_position();
+  if (newest && *newest >= work.position) return;
+  work.snapshot = parts_.snapshots.draft(work.position);
+  draft.encoder.emplace(parts_.state, parts_.state.applied());
+}
+
+// After the consume queues have been written.
+Result<void> Checkpoints::gather_rest(Work& work, bool clean) {
+  // All are written before any says what it wants synced: it says so once.
   GANTRY_TRY(parts_.timers.write_back());
-  auto queues = parts_.queues.begin_sync();
-  if (!queues) return std::unexpected(queues.error());
-  work.queues = std::move(*queues);
-  auto timers = parts_.timers.begin_sync();
-  if (!timers) return std::unexpected(timers.error());
-  work.timers = std::move(*timers);
   auto dedup = parts_.dedup.files().begin_sync();
   if (!dedup) return std::unexpected(dedup.error());
   work.dedup = std::move(*dedup);
+  auto timers = parts_.timers.begin_sync();
+  if (!timers) return std::unexpected(timers.error());
+  work.timers = std::move(*timers);
+  if (!clean) work.queues = parts_.queues.take_sync();  // the last one has them already
+  replog::Log& log = *parts_.log;
   work.log = log.begin_sync();
-  const auto newest = parts_.snapshots.durable_position();
-  if (!newest || *newest < work.position) work.snapshot = encode_state(work.position);
   work.record = log.make_checkpoint(work.queues.up_to, parts_.index.durable_up_to(work.position),
                                     parts_.index.begins_at(), clean);
-  return work;
+  return {};
 }
 
-// The shard stands still meanwhile: the larger the state, the rarer this happens.
-state::SnapshotDraft Checkpoints::encode_state(LogPosition position) {
+bool Checkpoints::gather(Draft& draft, WorkBudget& budget) {
+  const auto gathered = parts_.queues.gather_sync(budget);
+  if (gathered && !*gathered) return false;
+  draft.status = gathered ? gather_rest(*draft.work, false) : std::unexpected(gathered.error());
+  return true;
+}
+
+bool Checkpoints::encode_state(Draft& draft, WorkBudget& budget) {
+  if (!draft.status || !draft.encoder) return true;
   const std::int64_t began_us = parts_.clock.steady_us();
-  state::SnapshotDraft draft = parts_.snapshots.draft(position);
-  parts_.state.write_snapshot([&](std::string_view bytes) { draft.append(bytes); });
-  const std::int64_t took_us = parts_.clock.steady_us() - began_us;
-  next_timed_us_ = began_us + kEncodingShare * took_us;
-  static RateLimit limit(600'000);
-  if (took_us > kLongEncodingUs) {
-    kLog.warn(
-        limit,
-        "encoding the state took {} ms, during which no request was served bytes={} topics={}",
-        took_us / 1000, draft.body_bytes(), parts_.state.topics().size());
+  const bool is_complete =
+      draft.encoder->encode(budget, [&](std::string_view bytes) { draft.encoded.append(bytes); });
+  draft.encoding_us += parts_.clock.steady_us() - began_us;
+  if (is_complete) {
+    next_timed_us_ = began_us + (kEncodingShare - 1) * draft.encoding_us;
+  } else if (draft.encoded.size() >= kSnapshotPieceBytes) {
+    upkeep_->post([work = draft.work, piece = std::exchange(draft.encoded, {})] {
+      work->snapshot->append(piece);
+    });
   }
-  return draft;
+  return is_complete;
 }
 
 // The log first, so that nothing on disk runs ahead of it after a power cut; then derived files,
@@ -113,55 +129,78 @@ Result<void> Checkpoints::run(Work& work) {
   return {};
 }
 
-void Checkpoints::end(const Work& work) {
-  parts_.queues.complete_sync(work.queues);
-  parts_.timers.relax();
-  trim_files(work.trim);
-}
-
 void Checkpoints::take() {
-  if (running_) {
+  if (std::exchange(running_, true)) {
     again_ = true;
     return;
   }
-  running_ = true;
-  write_back_.catch_up([this](const Result<void>& written) {
-    const auto handed_over = written ? hand_over() : written;
-    if (handed_over) return;
-    running_ = false;
-    warn(handed_over.error());
-  });
+  const auto draft = std::make_shared<Draft>();
+  const auto prepare = [this, draft](WorkBudget& budget) {
+    if (!parts_.queues.prepare_sync(budget)) return false;
+    fix_position(*draft);
+    return true;
+  };
+  gathering_.start({prepare, [this, draft](WorkBudget& budget) { return gather(*draft, budget); },
+                    [this, draft](WorkBudget& budget) { return encode_state(*draft, budget); }},
+                   [this, draft] { hand_over(*draft); });
 }
 
 // To the upkeep thread.
-Result<void> Checkpoints::hand_over() {
-  auto work = begin(false);
-  if (!work) return std::unexpected(work.error());
-  upkeep_->post([this, owner = lifetime_.watch(), abandoned = abandoned_,
-                 work = std::make_shared<Work>(std::move(*work))] {
+void Checkpoints::hand_over(Draft& draft) {
+  if (!draft.status) {
+    running_ = false;
+    return warn(draft.status.error());
+  }
+  upkeep_->post([this, owner = lifetime_.watch(), abandoned = abandoned_, work = draft.work,
+                 rest = std::move(draft.encoded)] {
+    if (work->snapshot) work->snapshot->append(rest);
     auto done = run(*work);
+    // Freeing the names of many queues would take the shard's time.
+    const LogPosition up_to = work->queues.up_to;
+    work->queues = {};
+    work->queues.up_to = up_to;
+    work->snapshot.reset();
     parts_.loop.post(owner.guard([this, abandoned, work, done = std::move(done)] {
-      running_ = false;
-      if (!upkeep_ || abandoned != abandoned_) return;
-      if (done) {
-        end(*work);
-      } else {
-        warn(done.error());
+      if (!upkeep_ || abandoned != abandoned_) {
+        running_ = false;
+        return;
       }
-      if (std::exchange(again_, false)) take();
+      if (!done) {
+        warn(done.error());
+        return end();
+      }
+      parts_.queues.complete_sync(work->queues);
+      parts_.timers.relax();
+      trim_files(work->trim);
     }));
   });
-  return {};
+}
+
+void Checkpoints::end() {
+  running_ = false;
+  if (std::exchange(again_, false)) take();
+}
+
+void Checkpoints::finish_trim() {
+  again_ = false;
+  trimming_.finish();
 }
 
 Result<void> Checkpoints::take_last() {
   timer_.reset();
-  write_back_.stop();
+  gathering_.stop();
   upkeep_.reset();  // finishes a running one
-  auto work = begin(true);
-  if (!work) return std::unexpected(work.error());
-  GANTRY_TRY(run(*work));
-  if (const auto saved = parts_.queues.save_bounds(parts_.log->begin(), work->queues.up_to);
+  Draft draft;
+  Work& work = *draft.work;
+  auto queues = parts_.queues.begin_sync();
+  if (!queues) return std::unexpected(queues.error());
+  work.queues = std::move(*queues);
+  fix_position(draft);
+  GANTRY_TRY(gather_rest(work, true));
+  if (work.snapshot)
+    parts_.state.write_snapshot([&](std::string_view bytes) { work.snapshot->append(bytes); });
+  GANTRY_TRY(run(work));
+  if (const auto saved = parts_.queues.save_bounds(parts_.log->begin(), work.queues.up_to);
       !saved) {
     kLog.warn("the next start will read all queue files: {}", saved.error().message);
   }
@@ -169,6 +208,9 @@ Result<void> Checkpoints::take_last() {
 }
 
 void Checkpoints::abandon() {
+  if (gathering_.is_running() || trimming_.is_running()) running_ = false;
+  gathering_.stop();
+  trimming_.stop();
   upkeep_.reset();
   upkeep_ = parts_.loop.make_worker("upkeep");
   ++abandoned_;
@@ -185,21 +227,41 @@ void Checkpoints::on_trim(LogPosition position) {
   }));
 }
 
+// Ends the checkpoint.
 void Checkpoints::trim_files(LogPosition wanted) {
-  const auto newest = parts_.snapshots.durable_position();
-  if (wanted.v == 0 || !newest) return;
+  const replog::Log& log = *parts_.log;
+  // Log::trim() keeps the last two files.
+  const LogPosition limit =
+      std::min({wanted, parts_.snapshots.durable_position().value_or(LogPosition(0)),
+                log.committed(), log.files_end() - 2 * log.file_bytes()});
+  if (limit < log.begin() + log.file_bytes()) return end();
+  const auto trim = std::make_shared<index::QueueStore::Trim>(log.files().file_start(limit));
+  const auto prepare = [this, trim](WorkBudget& budget) {
+    return parts_.queues.prepare_trim(*trim, budget);
+  };
+  const auto finish = [this, trim, is_log_trimmed = false](WorkBudget& budget) mutable {
+    if (!std::exchange(is_log_trimmed, true) && !trim_log(trim->log_begin)) return true;
+    trim->log_begin = parts_.log->begin();
+    return parts_.queues.finish_trim(*trim, budget);
+  };
+  trimming_.start({prepare, finish}, [this, trim] {
+    if (!trim->first_error)
+      kLog.warn("trimming consume queues failed: {}", trim->first_error.error().message);
+    end();
+  });
+}
+
+// Returns whether files were deleted.
+bool Checkpoints::trim_log(LogPosition begin) {
   replog::Log& log = *parts_.log;
   const LogPosition before = log.begin();
-  const auto freed = log.trim(std::min(wanted, *newest));
+  const auto freed = log.trim(begin);
   if (!freed) {
     kLog.warn("deleting log files failed: {}", freed.error().message);
-    return;
+    return false;
   }
-  if (log.begin() == before) return;
+  if (log.begin() == before) return false;
   kLog.info("log files deleted begin={} freed_bytes={}", log.begin().v, *freed);
-  if (const auto trimmed = parts_.queues.trim(log.begin()); !trimmed) {
-    kLog.warn("trimming consume queues failed: {}", trimmed.error().message);
-  }
   if (const auto trimmed = parts_.dedup.files().trim(log.begin()); !trimmed) {
     kLog.warn("trimming the deduplication index failed: {}", trimmed.error().message);
   }
@@ -207,6 +269,7 @@ void Checkpoints::trim_files(LogPosition wanted) {
     kLog.warn("trimming the index of timers failed: {}", trimmed.error().message);
   }
   if (index::KeyIndex* index = parts_.index.index()) index->trim(log.begin());
+  return true;
 }
 
 // The newest one on the disk: no log file has gone before it was there. Encoding the state takes

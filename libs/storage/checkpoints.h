@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes down how far everything is on disk: every few seconds, before log files are deleted, and
-// at a clean stop. The next start reads the log from there. What takes time runs on the upkeep
-// thread, one checkpoint after the other. Log shard only.
+// at a clean stop. The next start reads the log from there. The shard gathers a checkpoint in
+// slices, and the upkeep thread writes it, one checkpoint after the other. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +12,15 @@
 #include "base/result.h"
 #include "replog/replica_listener.h"
 #include "runtime/loop.h"
+#include "runtime/slices.h"
 #include "state/state_machine.h"
 #include "storage/parts.h"
-#include "storage/write_back.h"
 
 namespace gantry::storage {
 
 class Checkpoints final : private state::StateMachine::Listener {
  public:
-  Checkpoints(Parts& parts, WriteBack& write_back);
+  explicit Checkpoints(Parts& parts);
   ~Checkpoints() override;
   Checkpoints(const Checkpoints&) = delete;
   Checkpoints& operator=(const Checkpoints&) = delete;
@@ -28,6 +28,8 @@ class Checkpoints final : private state::StateMachine::Listener {
   void start();
   // Queue entries, snapshot and checkpoint to disk; then deletes log files that a trim allows.
   void take();
+  // Completes the deletion of files, if it has begun. Call it before the log stops.
+  void finish_trim();
   // The last one, which says that the stop was clean. Blocks. Nothing is appended any more.
   Result<void> take_last();
   // Finishes one that is running. It does not count: its files are about to be replaced.
@@ -38,20 +40,24 @@ class Checkpoints final : private state::StateMachine::Listener {
 
  private:
   struct Work;
-  Result<void> hand_over();
-  Result<Work> begin(bool clean);
+  struct Draft;
+  void fix_position(Draft& draft);
+  Result<void> gather_rest(Work& work, bool clean);
+  bool gather(Draft& draft, WorkBudget& budget);
+  bool encode_state(Draft& draft, WorkBudget& budget);
+  void hand_over(Draft& draft);
   Result<void> run(Work& work);
-  void end(const Work& work);
-  state::SnapshotDraft encode_state(LogPosition position);
   void trim_files(LogPosition wanted);
+  bool trim_log(LogPosition begin);
+  void end();
   void on_trim(LogPosition position) override;
 
   Parts& parts_;
   const std::string store_directory_ = parts_.config.store_path_root_dir;  // for the upkeep thread
-  WriteBack& write_back_;
   Lifetime lifetime_;
   std::unique_ptr<runtime::Timer> timer_;
   std::unique_ptr<runtime::TaskRunner> upkeep_;  // null: not started, or stopped
+  runtime::Slices gathering_{parts_.loop, parts_.clock}, trimming_{parts_.loop, parts_.clock};
   bool running_ = false, again_ = false;
   std::int64_t next_timed_us_ = 0;
   std::uint64_t abandoned_ = 0;

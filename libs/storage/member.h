@@ -14,6 +14,7 @@
 #include "storage/checkpoints.h"
 #include "storage/parts.h"
 #include "storage/queue_ends.h"
+#include "storage/state_digester.h"
 #include "storage/store_time.h"
 #include "storage/topic_begins.h"
 
@@ -67,6 +68,7 @@ class Member final : private replog::ReplicaListener {
   StoreTime store_time_;
   TopicBegins topic_begins_;
   QueueEnds queue_ends_;
+  StateDigester digester_{parts_};
   replog::Replica replica_;
   std::unique_ptr<runtime::Timer> offsets_timer_;
   Lifetime lifetime_;

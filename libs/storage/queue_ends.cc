@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "logging/log.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr Logger kLog("storage");
 constexpr std::size_t kEndsPerCommand = 200;
+constexpr WorkBudget::Cost kEndLookupCost{200};
 
 // In doubt it is: an end that nobody needs does no harm.
 bool is_empty_from(index::ConsumeQueue& queue, LogPosition log_begin) {
@@ -38,31 +40,58 @@ void QueueEnds::restore() {
 }
 
 void QueueEnds::note_soon() {
-  parts_.loop.post(lifetime_.guard([this] { note(parts_.state.trim_position()); }));
+  parts_.loop.post(lifetime_.guard([this] { note(parts_.state.trim_position(), {}); }));
 }
 
-void QueueEnds::note(LogPosition log_begin) {
-  if (!proposals_.leading() || proposals_.feature_level() < state::kQueueEndsLevel) return;
+void QueueEnds::note(LogPosition log_begin, state::Proposals::Done done) {
+  if (!proposals_.leading() || proposals_.feature_level() < state::kQueueEndsLevel) {
+    if (done) done({});
+    return;
+  }
+  rounds_.push_back(std::make_shared<Round>(log_begin, parts_.log->term(), std::move(done)));
+  start_round();
+}
+
+void QueueEnds::start_round() {
+  if (rounds_.empty() || slices_.is_running()) return;
+  const std::shared_ptr<Round> round = rounds_.front();
+  slices_.start({[this, round](WorkBudget& budget) { return note_some(round, budget); }},
+                [this, round] {
+                  rounds_.pop_front();
+                  if (round->done) round->done(round->status);
+                  start_round();
+                });
+}
+
+bool QueueEnds::note_some(const std::shared_ptr<Round>& round, WorkBudget& budget) {
+  if (!proposals_.leading() || parts_.log->term() != round->term)
+    round->status = make_error(ErrorCode::kUnavailable, "the leader has changed");
+  if (!round->status) return true;
   const state::TopicTable& topics = parts_.state.topics();
-  const bool files_will_go = log_begin > parts_.log->begin();  // only then are queues read
+  const bool files_will_go = round->log_begin > parts_.log->begin();  // only then are queues read
   std::vector<state::QueueEnd> ends;
-  parts_.queues.for_each([&](std::string_view topic, std::int32_t id, index::ConsumeQueue& queue) {
+  const auto visit = [&](std::string_view topic, std::int32_t id, index::ConsumeQueue& queue) {
+    budget.spend(kEndLookupCost);
     if (queue.max().v == 0 || topics.find(topic) == nullptr) return;
     const auto& known = topics.queue_ends(topic);
     if (const auto at = known.find(id); at != known.end() && at->second >= queue.max()) return;
-    if (queue.min() == queue.max() || (files_will_go && is_empty_from(queue, log_begin))) {
+    if (files_will_go) budget.spend(index::QueueStore::kFileAccessCost);
+    if (queue.min() == queue.max() || (files_will_go && is_empty_from(queue, round->log_begin))) {
       ends.push_back({std::string(topic), id, queue.max()});
     }
-  });
+  };
+  const bool is_complete = parts_.queues.walk(round->walk, budget, visit);
   for (std::span rest(ends); !rest.empty();) {
     const std::size_t count = std::min(rest.size(), kEndsPerCommand);
     proposals_.set_queue_ends(
-        rest.first(count), parts_.log->committed(), [](const Result<void>& done) {
-          if (!done)
-            kLog.warn("the ends of empty queues are not in the log yet: {}", done.error().message);
+        rest.first(count), parts_.log->committed(), [round](const Result<void>& done) {
+          if (done) return;
+          kLog.warn("the ends of empty queues are not in the log yet: {}", done.error().message);
+          round->status = done;
         });
     rest = rest.subspan(count);
   }
+  return is_complete;
 }
 
 }  // namespace gantry::storage

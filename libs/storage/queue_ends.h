@@ -4,7 +4,11 @@
 // are higher, would skip the new messages. Log shard only.
 #pragma once
 
+#include <deque>
+#include <memory>
+
 #include "base/lifetime.h"
+#include "runtime/slices.h"
 #include "state/proposals.h"
 #include "state/state_machine.h"
 #include "storage/parts.h"
@@ -21,16 +25,27 @@ class QueueEnds final : private state::StateMachine::Listener {
   // Gives empty queues the ends that the state knows. Before a new leader appends a message.
   void restore();
   // Proposes the ends of the queues that have no message from `log_begin` on. Only the leader does
-  // anything.
-  void note(LogPosition log_begin);
+  // anything. `done` gets an error if one of the proposals so far is not in the log.
+  void note(LogPosition log_begin, state::Proposals::Done done);
   // The same for the part of the log that is already trimmed, in a later loop iteration.
   void note_soon();
 
  private:
+  struct Round {
+    LogPosition log_begin;
+    Term term;
+    state::Proposals::Done done;
+    index::QueueStore::Walk walk{};
+    Result<void> status{};
+  };
+  void start_round();
+  bool note_some(const std::shared_ptr<Round>& round, WorkBudget& budget);
   void on_feature_level(std::int32_t /*level*/) override { note_soon(); }
 
   Parts& parts_;
   state::Proposals& proposals_;
+  std::deque<std::shared_ptr<Round>> rounds_;  // the first one is running
+  runtime::Slices slices_{parts_.loop, parts_.clock};
   Lifetime lifetime_;
 };
 

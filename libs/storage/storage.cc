@@ -125,16 +125,21 @@ bool StoreView::alone() const { return storage::alone(parts_, recovered_.from_ap
 void StoreView::propose_trim(LogPosition position, state::Proposals::Done done) {
   // The state forgets terms that end before it; members that join need those of every file.
   assert(position.v % log().file_bytes() == 0);
-  member_->queue_ends().note(position);
-  proposals().trim_log(position, std::move(done));
+  member_->queue_ends().note(position,
+                             [this, position, done = std::move(done)](Result<void> noted) mutable {
+                               if (noted) return proposals().trim_log(position, std::move(done));
+                               if (done) done(std::move(noted));
+                             });
 }
 
 Result<void> Storage::stop() {
   write_back_timer_.reset();
+  write_back_.stop();
   index_timer_.reset();
   queue_repair_.stop();
   // What was only opened is left as it was found: a clean mark would be a lie.
   if (!started_) return {};
+  checkpoints_.finish_trim();
   GANTRY_TRY(member_->stop());
   if (index::KeyIndex* const index = parts_.index.index()) {
     if (const auto flushed = index->flush(kIndexFlushMax); !flushed) {

@@ -8,6 +8,7 @@
 #include "storage/parts.h"
 #include "storage/queue_repair.h"
 #include "storage/recovery.h"
+#include "storage/write_back.h"
 
 namespace gantry::storage {
 
@@ -86,7 +87,7 @@ class StoreView {
   Parts parts_;
   Applier applier_{parts_};
   WriteBack write_back_{parts_};
-  Checkpoints checkpoints_{parts_, write_back_};
+  Checkpoints checkpoints_{parts_};
   LogPosition standby_end_{parts_.config.site_peer.empty() ? INT64_MAX : 0};
   Recovered recovered_;
   std::unique_ptr<Member> member_;

@@ -128,6 +128,38 @@ def scrapes(context):
     assert_within_memory(broker)
 
 
+@test("limits.defaults-serve-5000-topics")
+def large_estate(context):
+    """With the chart's default memory. Each topic has eight queues and two groups, which have pulled from it."""
+    memory, count, queues = 1 << 30, 5000, 8
+    broker = context.broker(inside=little(context, memory))
+    broker.start()
+    with broker.connect() as c:
+        for number in range(count):
+            topic, groups = f"Topic{number}", [f"group{number}", f"group{(number + 1) % count}"]
+            created = {"topic": topic, "defaultTopic": "TBW102", "readQueueNums": str(queues), "writeQueueNums": str(queues),
+                       "perm": "6", "topicFilterType": "SINGLE_TAG", "topicSysFlag": "0", "order": "false"}
+            rounds = (lambda: [c.request(17, created), *(c.request(200, {}, json.dumps({"groupName": g}).encode()) for g in groups)],
+                      lambda: [c.request(310, send_ext(topic, 0), b"one")],
+                      lambda: [c.request(11, {**pull_ext(topic, 0, 0), "consumerGroup": group}) for group in groups],
+                      lambda: [c.request(15, {"consumerGroup": group, "topic": topic, "queueId": str(queue), "commitOffset": "0"})
+                               for group in groups for queue in range(queues)])
+            for ask in rounds:
+                assert {c.answer_to(opaque, 60).code for opaque in ask()} == {0}, topic
+
+    def series(path, name):
+        page = broker.request("GET", path)[1]
+        left_out = re.findall(r"^gantry_metrics_left_out{.*} (\d+)", page, re.MULTILINE)
+        return len(re.findall(rf'^{name}{{.*topic="Topic', page, re.MULTILINE)) if left_out == ["0", "0"] else None
+
+    for path, name, wanted in (("/metrics", "rocketmq_consumer_lag_messages", 2 * count),
+                               ("/metrics", "rocketmq_messages_in_total", count),
+                               ("/metrics/exporter", "rocketmq_consumer_tps", 2 * count)):
+        until(f"{wanted} series of {name}", lambda: series(path, name) == wanted, 90)
+    assert broker.metric("gantry_memory_short") == 0 and peak_bytes(broker) < memory // 2
+    assert broker.metric("gantry_loop_longest_iteration_seconds") > 0
+
+
 @test("limits.messages-found-by-key")
 def found_by_key(context):
     broker = context.broker(inside=little(context))

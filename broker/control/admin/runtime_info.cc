@@ -16,7 +16,7 @@ namespace {
 using Table = std::map<std::string, std::string, std::less<>>;
 constexpr std::int64_t kDay = 86400, kHour = 3600, kMinute = 60;
 
-std::string rates(const StatsItem& item) {
+std::string rates(const RecentRate& item) {
   return fmt::format("{:.2f} {:.2f} {:.2f}", item.rate(10), item.rate(60), item.rate(600));
 }
 

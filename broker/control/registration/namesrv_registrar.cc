@@ -29,6 +29,7 @@ constexpr std::chrono::milliseconds kWaitMax{1000};
 // to register as master.
 constexpr std::chrono::milliseconds kStepDownDelay{1000};
 constexpr std::int32_t kReadWrite = protocol::kPermRead | protocol::kPermWrite;
+constexpr std::size_t kTopicsEncodedOnShardMax = 64;
 constexpr std::size_t kWholeBytesMax = protocol::kFrameBytesMax - (64 << 10);
 // If NameServers fail for different reasons, the earliest reason in this list is reported. A wrong
 // host name comes first because a person must fix it, whereas an unreachable server may recover.
@@ -106,6 +107,7 @@ void NamesrvRegistrar::on_raft_changed() {
   } else if (registered_id_ == 0) {
     step_down();
   }
+  outdate_encodings();
   registered_id_ = id;
   registered_term_ = term;
   all_changed_ = true;
@@ -203,7 +205,7 @@ void NamesrvRegistrar::send_changes() {
   for (auto& [address, namesrv] : namesrvs_) {
     if (all || !namesrv.registered) {
       send_registration(address);
-    } else if (one_by_one) {
+    } else if (one_by_one && namesrv.encoding == Namesrv::Encoding::kNone) {
       for (const protocol::TopicConfig* topic : topics) send_topic(address, *topic);
     } else {
       namesrv.unsent.want(changed);
@@ -223,7 +225,7 @@ std::int32_t NamesrvRegistrar::visible_perm(const protocol::TopicConfig& topic) 
   return (own & kReadWrite) == kReadWrite ? topic.perm : topic.perm & own;
 }
 
-protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
+NamesrvRegistrar::Registration NamesrvRegistrar::next_registration(Namesrv& namesrv) {
   const state::TopicTable& table = context_.storage.state().topics();
   // A follower sends no topics, because NameServers accept them only from the leader.
   if (broker_id() != 0) {
@@ -253,14 +255,12 @@ protocol::Command NamesrvRegistrar::next_registration(Namesrv& namesrv) {
     part.version.counter += ++parts_as_whole_;
     return registration(part.topics, part.version, false);
   }
-  protocol::Command request = registration(part.topics, part.version, true);
-  request.code = to_int(protocol::RequestCode::kRegisterPart);
-  protocol::FieldWriter writer(request);
-  protocol::RegistrationPart::fields(writer, part.place);
-  return request;
+  Registration one = registration(part.topics, part.version, true);
+  one.place = part.place;
+  return one;
 }
 
-protocol::Command NamesrvRegistrar::registration(
+NamesrvRegistrar::Registration NamesrvRegistrar::registration(
     const std::vector<const protocol::TopicConfig*>& topics, protocol::DataVersion version,
     bool lists_all_topics) const {
   const config::BrokerConfig& c = context_.config;
@@ -297,11 +297,21 @@ protocol::Command NamesrvRegistrar::registration(
     if (topic->mapping)
       body.topic_configs.mapping_infos.emplace(topic->topic_name, *topic->mapping);
   }
+  return {std::move(header), std::move(body), std::nullopt};
+}
+
+protocol::Command NamesrvRegistrar::Registration::encode() const {
   auto request = protocol::make_register_broker_request(header, body, false);
   if (!request) {
     kLog.error("encoding the registration failed: {}", request.error().message);
     return protocol::Command::request(
         static_cast<std::int32_t>(protocol::RequestCode::kRegisterBroker));
+  }
+  if (place) {
+    request->code = to_int(protocol::RequestCode::kRegisterPart);
+    protocol::FieldWriter writer(*request);
+    protocol::RegistrationPart part = *place;
+    protocol::RegistrationPart::fields(writer, part);
   }
   return std::move(*request);
 }
@@ -319,9 +329,40 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   // Remember the follower id, to unregister it if this broker is elected. Do so before sending,
   // because the registration can succeed even if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
-  protocol::Command request = next_registration(namesrv);
-  const Sent sent{*broker_id(), own_address(),
-                  request.code == to_int(protocol::RequestCode::kRegisterPart)};
+  Registration next = next_registration(namesrv);
+  const Sent sent{*broker_id(), own_address(), next.place.has_value()};
+  if (next.body.topic_configs.topics.size() <= kTopicsEncodedOnShardMax)
+    return send_encoded(address, sent, next.encode());
+  namesrv.encoding = Namesrv::Encoding::kCurrent;
+  const auto request = std::make_shared<protocol::Command>();
+  context_.loop.offload([request, next = std::move(next)] { *request = next.encode(); },
+                        lifetime_.guard([this, address, sent, request] {
+                          on_encoded(address, sent, std::move(*request));
+                        }));
+}
+
+void NamesrvRegistrar::on_encoded(const std::string& address, const Sent& sent,
+                                  protocol::Command request) {
+  const auto found = namesrvs_.find(address);
+  if (found == namesrvs_.end()) return;
+  using enum Namesrv::Encoding;
+  const Namesrv::Encoding encoding = std::exchange(found->second.encoding, kNone);
+  if (encoding == kNone) return;  // the NameServer was removed and added again
+  if (encoding == kCurrent) return send_encoded(address, sent, std::move(request));
+  found->second.unsent.forget();
+  found->second.unsent.want_round();
+  on_request_done(address);
+}
+
+void NamesrvRegistrar::outdate_encodings() {
+  for (auto& [address, namesrv] : namesrvs_) {
+    if (namesrv.encoding != Namesrv::Encoding::kNone)
+      namesrv.encoding = Namesrv::Encoding::kOutdated;
+  }
+}
+
+void NamesrvRegistrar::send_encoded(const std::string& address, const Sent& sent,
+                                    protocol::Command request) {
   client_.call(address, std::move(request),
                std::chrono::milliseconds(context_.config.register_broker_timeout_ms),
                lifetime_.guard([this, address, sent](const Result<protocol::Command>& reply) {
@@ -407,6 +448,7 @@ void NamesrvRegistrar::on_lost(const std::string& address) {
   if (found == namesrvs_.end() || !running_) return;
   if (found->second.registered) kLog.info("the connection to {} is lost", address);
   found->second.registered = false;
+  outdate_encodings();
   found->second.takes_parts = true;
   found->second.unsent.forget();
   if (found->second.is_name_taken) found->second.probes_left = kRivalProbes;
@@ -506,6 +548,7 @@ void NamesrvRegistrar::send_topic(const std::string& address, const protocol::To
 
 void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
   running_ = false;
+  outdate_encodings();
   timer_.reset();
   retry_timer_.reset();
   if (step_down_timer_) {

@@ -26,6 +26,8 @@
 #include "broker/control/registration/address_server.h"
 #include "broker/control/registration/registration_parts.h"
 #include "net/remoting_client.h"
+#include "protocol/name_server_headers.h"
+#include "protocol/register_broker.h"
 
 namespace gantry::broker {
 
@@ -103,6 +105,9 @@ class NamesrvRegistrar final : private LifecycleListener,
     int probes_left = 0;
     // Whether a register or unregister request to this NameServer awaits its response.
     bool in_flight = false;
+    // Whether that request is still being encoded on another thread, and may still be sent then.
+    enum class Encoding : std::uint8_t { kNone, kCurrent, kOutdated };
+    Encoding encoding = Encoding::kNone;
     RegistrationParts unsent;
     // Whether the NameServer accepts topics split over several kRegisterPart requests. Assumed
     // until it rejects one.
@@ -115,6 +120,13 @@ class NamesrvRegistrar final : private LifecycleListener,
     std::int64_t broker_id;
     std::string broker_addr;
     bool is_part;
+  };
+  struct Registration {
+    protocol::RegisterBrokerHeader header;
+    protocol::RegisterBrokerBody body;
+    std::optional<protocol::RegistrationPart> place;  // set for a kRegisterPart request
+
+    protocol::Command encode() const;  // any thread
   };
   struct Waiter {
     // Holds a NameServer's address once for each response that is still awaited from it.
@@ -134,6 +146,9 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Registers all topics at this NameServer, after any registration in flight has completed.
   void send_registration(const std::string& address);
   void send_unsent(const std::string& address);
+  void on_encoded(const std::string& address, const Sent& sent, protocol::Command request);
+  void send_encoded(const std::string& address, const Sent& sent, protocol::Command request);
+  void outdate_encodings();
   void on_registered(const std::string& address, const Sent& sent,
                      const Result<protocol::Command>& reply);
   // Handles a lost connection. The NameServer may have restarted, so the broker registers again.
@@ -155,9 +170,9 @@ class NamesrvRegistrar final : private LifecycleListener,
                                        std::int64_t broker_id) const;
   void send_topic(const std::string& address, const protocol::TopicConfig& topic);
   void ask_next(std::vector<std::string> addresses, protocol::Command request, Answer done);
-  protocol::Command next_registration(Namesrv& namesrv);
-  protocol::Command registration(const std::vector<const protocol::TopicConfig*>& topics,
-                                 protocol::DataVersion version, bool lists_all_topics) const;
+  Registration next_registration(Namesrv& namesrv);
+  Registration registration(const std::vector<const protocol::TopicConfig*>& topics,
+                            protocol::DataVersion version, bool lists_all_topics) const;
   // Returns the topic's permission for routes, which is limited by the broker's own permission.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;

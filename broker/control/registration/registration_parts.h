@@ -17,8 +17,8 @@ namespace gantry::broker {
 
 class RegistrationParts {
  public:
-  // A part of this size holds about 3,000 topics and takes a few milliseconds to encode.
-  static constexpr std::size_t kPartBytes = 512 << 10;
+  // A part of this size holds about 700 topics, which the shard copies in one loop iteration.
+  static constexpr std::size_t kPartBytes = 128 << 10;
   // If more topics than this have changed, the whole table is sent instead of the changes.
   static constexpr std::size_t kChangesMax = 10'000;
 

@@ -55,12 +55,14 @@ class BrokerHttp::Impl {
     http::mount_metrics(server_, metrics_.registry());
     http::mount_registry(server_, exporter_.path(), exporter_.registry());
     server_.get("/v1/node", [this](const http::Request&) {
-      return json_from_shard(
-          [this](const MetricSources& s) { return node_status_.json(s.context, GANTRY_VERSION); });
+      return json_from_shard([this](const MetricSources& s) {
+        return node_status_.describe(s.context, GANTRY_VERSION);
+      });
     });
     server_.get("/v1/site", [this](const http::Request&) {
-      return json_from_shard(
-          [](const MetricSources& s) { return s.site.local_members().to_json(); });
+      return json_from_shard([](const MetricSources& s) {
+        return [text = s.site.local_members().to_json()] { return text; };
+      });
     });
   }
 
@@ -124,15 +126,16 @@ class BrokerHttp::Impl {
     });
   }
 
-  http::Response json_from_shard(std::function<std::string(const MetricSources&)> describe) {
-    auto body = std::make_shared<std::optional<std::string>>();
+  // `describe` runs on the shard, and what it returns on this thread.
+  http::Response json_from_shard(std::function<NodeStatus::Json(const MetricSources&)> describe) {
+    auto body = std::make_shared<NodeStatus::Json>();
     const bool ran = shard_.call(
         [this, body, describe = std::move(describe)] {
           if (sources_) *body = describe(*sources_);
         },
         kShardTimeout);
     if (!ran || !*body) return not_serving();
-    return {200, "application/json", **body};
+    return {200, "application/json", (*body)()};
   }
 
   const config::BrokerConfig& config_;
@@ -183,6 +186,7 @@ void BrokerHttp::attach(const MetricSources& sources, const ReplicationSources& 
 
 void BrokerHttp::detach() {
   impl_->sources_.reset();
+  impl_->node_status_.detach();
   impl_->membership_.detach();
   impl_->leadership_.detach();
   impl_->external_address_.detach();

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <map>
+#include <tuple>
 
 #include "broker/common/stats.h"
 #include "broker/frontend/auth/access_control.h"
@@ -21,6 +23,7 @@
 #include "protocol/codes.h"
 #include "protocol/version.h"
 #include "replog/log_repair.h"
+#include "runtime/longest_iteration.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 
@@ -65,16 +68,18 @@ void collect_requests(const ScrapeStep& step, const char* protocol, const RpcLat
 }
 
 void collect_producers(const ScrapeStep& step) {
-  std::map<Labels, double> producers;
+  using Kind = std::tuple<decltype(ClientChannel::language), decltype(ClientChannel::version),
+                          std::string_view>;
+  std::map<Kind, double> producers;
   for (const auto& [name, group] : step.sources.context.messaging.clients.all_producers()) {
-    for (const auto& [id, c] : group.channels) {
-      producers[{{"language", lower(protocol::language_name(c.language))},
-                 {"version", lower(protocol::version_name(c.version))},
-                 {"protocol_type", std::string(c.protocol)}}] += 1;
-    }
+    for (const auto& [id, c] : group.channels) producers[{c.language, c.version, c.protocol}] += 1;
   }
-  for (const auto& [labels, count] : producers) {
-    step.sink.sample(m::kProducerConnections, labels, count);
+  for (const auto& [kind, count] : producers) {
+    step.sink.sample(m::kProducerConnections,
+                     {{"language", lower(protocol::language_name(std::get<0>(kind)))},
+                      {"version", lower(protocol::version_name(std::get<1>(kind)))},
+                      {"protocol_type", std::string(std::get<2>(kind))}},
+                     count);
   }
 }
 
@@ -108,6 +113,15 @@ void collect_volume(const ScrapeStep& step) {
   if (!space) return;
   step.sink.sample(kSize, {}, number(space->total_bytes));
   step.sink.sample(kAvailable, {}, number(space->available_bytes));
+}
+
+void collect_loop(const ScrapeStep& step) {
+  static constexpr MetricSpec kLongest{
+      .name = "gantry_loop_longest_iteration_seconds",
+      .help = "Longest iteration of the event loop in the last one to two minutes"};
+  const std::chrono::duration<double> longest =
+      runtime::LongestIteration::of_this_thread().longest(std::chrono::steady_clock::now());
+  step.sink.sample(kLongest, {}, longest.count());
 }
 
 // Collects the metrics that have no counterpart in RocketMQ.
@@ -195,6 +209,7 @@ void collect_broker(const ScrapeStep& step) {
   collect_producers(step);
   collect_storage(step);
   collect_volume(step);
+  collect_loop(step);
   collect_own(step);
   collect_raft_metrics(step.sources, step.sink);
 }

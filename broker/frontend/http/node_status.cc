@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/frontend/http/node_status.h"
 
+#include <chrono>
 #include <nlohmann/json.hpp>
 
 #include "broker/common/json_text.h"
@@ -8,18 +9,31 @@
 
 namespace gantry::broker {
 
-std::optional<std::uint64_t> NodeStatus::state_digest(HandlerContext& context) {
+std::shared_future<std::uint64_t> NodeStatus::state_digest(HandlerContext& context) {
   constexpr std::int64_t kTimeShare = 20;  // digests use at most 1/20 of the shard's time
   const state::StateMachine& state = context.storage.state();
-  if (digest_ && digest_->position == state.applied()) return digest_->digest;
-  const std::int64_t began_us = context.clock.steady_us();
-  if (began_us < next_digest_us_) return std::nullopt;
-  digest_ = state::StateDigest{state.applied(), state.digest()};
-  next_digest_us_ = began_us + kTimeShare * (context.clock.steady_us() - began_us);
-  return digest_->digest;
+  if (digest_.valid() && digest_position_ == state.applied()) return digest_;
+  if ((hashing_ && hashing_->is_running()) || context.clock.steady_us() < next_digest_us_)
+    return {};
+  const auto hasher = std::make_shared<state::StateHasher>(state);
+  std::promise<std::uint64_t> promise;
+  digest_ = promise.get_future();
+  digest_position_ = state.applied();
+  next_digest_us_ = context.clock.steady_us();
+  const auto hash = [this, hasher, &clock = context.clock](WorkBudget& budget) {
+    const std::int64_t began_us = clock.steady_us();
+    const bool is_complete = hasher->hash(budget);
+    next_digest_us_ += kTimeShare * (clock.steady_us() - began_us);
+    return is_complete;
+  };
+  hashing_.emplace(context.loop, context.clock)
+      .start({hash}, [hasher, promise = std::move(promise)]() mutable {
+        promise.set_value(hasher->digest());
+      });
+  return digest_;
 }
 
-std::string NodeStatus::json(HandlerContext& context, std::string_view version) {
+NodeStatus::Json NodeStatus::describe(HandlerContext& context, std::string_view version) {
   const replog::Log& log = context.storage.log();
   nlohmann::json node;
   node["version"] = version;
@@ -47,7 +61,6 @@ std::string NodeStatus::json(HandlerContext& context, std::string_view version) 
   node["topics"] = context.storage.state().topics().size();
   node["groups"] = context.storage.state().groups().size();
   node["stateDigest"] = nullptr;
-  if (const auto digest = state_digest(context)) node["stateDigest"] = *digest;
   node["nameServers"] = nlohmann::json::array();
   for (const auto& s : context.registrar.status()) {
     node["nameServers"].push_back({{"address", s.address},
@@ -55,7 +68,16 @@ std::string NodeStatus::json(HandlerContext& context, std::string_view version) 
                                    {"lastSuccessMs", s.last_success_ms},
                                    {"lastError", s.last_error}});
   }
-  return json_text(node, 1);
+  return [node = std::move(node), digest = state_digest(context)]() mutable {
+    constexpr std::chrono::seconds kWaitMax{1};
+    try {
+      if (digest.valid() && digest.wait_for(kWaitMax) == std::future_status::ready)
+        node["stateDigest"] = digest.get();
+    } catch (const std::future_error&) {
+      node["stateDigest"] = nullptr;  // the broker has stopped
+    }
+    return json_text(node, 1);
+  };
 }
 
 }  // namespace gantry::broker

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <iterator>
 #include <mutex>
 #include <set>
 #include <utility>
@@ -35,6 +36,15 @@ std::vector<std::string> topics_of(const ScrapeStep& step, const std::string& gr
   add(context.messaging.lag.topics_of(group));
   add(context.messaging.lag.topics_with_retries(step.lookup, group));
   return {topics.begin(), topics.end()};
+}
+
+// Adds the names of a sorted table from `next` on. Returns true at its end, and sets `next` if not.
+bool list_names(const auto& table, const auto& name_of, std::string& next, std::size_t& left,
+                std::vector<std::string>& names) {
+  auto at = table.lower_bound(std::string_view(next));
+  for (; at != table.end() && left > 0; ++at, --left) names.push_back(name_of(*at));
+  next = at == table.end() ? std::string() : name_of(*at);
+  return at == table.end();
 }
 
 // Limits the groups or topics collected in one event loop iteration, but always allows at least
@@ -117,35 +127,59 @@ std::optional<Scrape::StepResult> Scrape::ask(Pass pass) {
 }
 
 void Scrape::list(const MetricSources& sources, StepResult& collected) {
+  using enum ListCursor::Of;
   const state::StateMachine& state = sources.context.storage.state();
-  for (const auto* group : state.groups().all()) collected.groups.push_back(group->group_name);
-  for (const auto& [name, group] : sources.context.messaging.clients.all_consumers())
-    collected.groups.push_back(name);
-  for (const auto& [name, group] : sources.context.messaging.clients.all_producers())
-    collected.groups.push_back(name);
-  for (const auto& [key, stats] : sources.context.stats.groups()) {
-    collected.group_topics.push_back(key);
+  const ClientManager& clients = sources.context.messaging.clients;
+  ListCursor& at = collected.cursor;
+  std::size_t left = kNamesPerIteration;
+  const auto group = [](const auto* config) { return config->group_name; };
+  const auto topic = [](const auto* config) { return config->topic_name; };
+  const auto key = [](const auto& entry) { return entry.first; };
+  if (at.of == kGroups && list_names(state.groups().all(), group, at.name, left, collected.groups))
+    at.of = kConsumers;
+  if (at.of == kConsumers &&
+      list_names(clients.all_consumers(), key, at.name, left, collected.groups))
+    at.of = kProducers;
+  if (at.of == kProducers &&
+      list_names(clients.all_producers(), key, at.name, left, collected.groups))
+    at.of = kTopics;
+  if (at.of == kTopics && list_names(state.topics().all(), topic, at.name, left, collected.topics))
+    at.of = kCounters;
+  if (at.of != kCounters) return;
+  // After a rehash, the counters are listed again. topics_of() drops the duplicates.
+  const auto& counters = sources.context.stats.groups();
+  if (std::exchange(at.buckets, counters.bucket_count()) != counters.bucket_count()) at.bucket = 0;
+  for (; at.bucket < at.buckets && left > 0; ++at.bucket, --left) {
+    for (auto entry = counters.begin(at.bucket); entry != counters.end(at.bucket); ++entry)
+      collected.group_topics.push_back(entry->first);
   }
-  for (const auto* topic : state.topics().all()) collected.topics.push_back(topic->topic_name);
+  if (at.bucket == at.buckets) at.of = kNothing;
 }
 
 ScrapeResult Scrape::run() {
   ScrapeResult result;
-  auto first = ask([&set = set_](const ScrapeStep& step, StepResult& collected) {
-    set.broker(step);
-    list(step.sources, collected);
-  });
+  auto first = ask([&set = set_](const ScrapeStep& step, StepResult&) { set.broker(step); });
   if (!first) return result;
   result.begun = true;
   first->samples.front().move_to(sink_.without_limit());
   std::map<std::string, std::vector<std::string>> groups;
-  for (std::string& name : first->groups) groups.try_emplace(std::move(name));
-  for (const std::string& key : first->group_topics) {
-    const std::size_t at = key.rfind('@');
-    groups[key.substr(at + 1)].push_back(key.substr(0, at));
+  std::vector<std::string> topics;
+  for (ListCursor cursor; cursor.of != ListCursor::Of::kNothing;) {
+    auto listed = ask([cursor](const ScrapeStep& step, StepResult& collected) {
+      collected.cursor = cursor;
+      list(step.sources, collected);
+    });
+    if (!listed) break;
+    cursor = std::move(listed->cursor);
+    std::ranges::move(listed->topics, std::back_inserter(topics));
+    for (std::string& name : listed->groups) groups.try_emplace(std::move(name));
+    for (const std::string& key : listed->group_topics) {
+      const std::size_t at = key.rfind('@');
+      groups[key.substr(at + 1)].push_back(key.substr(0, at));
+    }
   }
   result.groups_left_out = groups_left_out(std::move(groups));
-  result.topics_left_out = topics_left_out(std::move(first->topics));
+  result.topics_left_out = topics_left_out(std::move(topics));
   result.too_slow = too_slow_;
   return result;
 }

@@ -32,7 +32,8 @@ class Scrape {
   static constexpr std::size_t kItemsPerIteration = 25;
   // The time limit for collecting metrics in one loop iteration. It is needed in addition to
   // kItemsPerIteration, because one topic can have many queues.
-  static constexpr std::int64_t kIterationUs = 2000;
+  static constexpr std::int64_t kIterationUs = 400;
+  static constexpr std::size_t kNamesPerIteration = 1000;
   static constexpr std::chrono::milliseconds kTimeMax{8000};  // Prometheus times out after 10 s
 
   // `sources` is accessed only on the shard, and is empty while the broker is not serving. All
@@ -51,6 +52,13 @@ class Scrape {
     // Whether `topics` has been filled with all of the group's topics.
     bool begun = false;
   };
+  // Where the listing of names goes on.
+  struct ListCursor {
+    enum class Of : std::uint8_t { kGroups, kConsumers, kProducers, kTopics, kCounters, kNothing };
+    Of of = Of::kGroups;
+    std::string name;
+    std::size_t bucket = 0, buckets = 0;  // of the counters
+  };
   // What the shard has collected in one event loop iteration.
   struct StepResult {
     // The samples, with one element for each collected group or topic.
@@ -59,13 +67,14 @@ class Scrape {
     std::vector<Group> rest;
     // The names that list() found. Each element of `group_topics` has the form "topic@group".
     std::vector<std::string> groups, group_topics, topics;
+    ListCursor cursor;
   };
   using Pass = std::function<void(const ScrapeStep& step, StepResult& collected)>;
   class Delivery;
 
   // Runs `pass` on the shard. Returns nullopt on timeout, or if the broker is not serving.
   std::optional<StepResult> ask(Pass pass);
-  static void list(const MetricSources& sources, StepResult& collected);
+  static void list(const MetricSources& sources, StepResult& collected);  // from its cursor on
   static void collect(const MetricSet& set, const ScrapeStep& step, std::vector<Group> groups,
                       StepResult& collected);
   static void collect(const MetricSet& set, const ScrapeStep& step,

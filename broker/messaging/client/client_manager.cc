@@ -484,28 +484,43 @@ void ClientManager::on_session_ended(SessionId session) {
 }
 
 void ClientManager::expire() {
-  const std::int64_t now_ms = this->now_ms();
-  const std::int64_t channel_limit = now_ms - context_.config.channel_expired_timeout_ms;
-  std::map<SessionId, std::shared_ptr<ClientSession>> silent;
-  for (const auto& [name, group] : consumers_) {
-    for (const auto& [id, channel] : group.channels) {
-      if (channel.last_heartbeat_ms < channel_limit) silent.emplace(id, channel.session);
-    }
-  }
-  for (const auto& [name, group] : producers_) {
-    for (const auto& [id, channel] : group.channels) {
-      if (channel.last_heartbeat_ms < channel_limit) silent.emplace(id, channel.session);
-    }
-  }
-  for (const auto& [id, session] : silent) {
-    session->close("no heartbeat within channelExpiredTimeout");
-    on_session_ended(id);
-  }
-  const std::int64_t limit = now_ms - context_.config.subscription_expired_timeout_ms;
-  for (auto& [name, group] : consumers_) {
-    erase_subscriptions(group,
-                        [&](const Subscription& known) { return known.last_seen_ms < limit; });
-  }
+  static constexpr WorkBudget::Cost kEntryCost{200};
+  // Returns true after the last group.
+  const auto visit_some = [](auto& groups, std::string& next, WorkBudget& budget,
+                             const auto& visit) {
+    auto at = groups.lower_bound(next);
+    for (; at != groups.end() && !budget.is_spent(); ++at)
+      budget.spend(kEntryCost, 1 + visit(at->second));
+    if (at != groups.end()) next = at->first;
+    return at == groups.end();
+  };
+  const auto close_silent = [this, visit_some](auto& groups) {
+    return [this, visit_some, &groups, next = std::string()](WorkBudget& budget) mutable {
+      const std::int64_t limit = now_ms() - context_.config.channel_expired_timeout_ms;
+      std::map<SessionId, std::shared_ptr<ClientSession>> silent;
+      const bool is_complete = visit_some(groups, next, budget, [&](const auto& group) {
+        for (const auto& [id, channel] : group.channels) {
+          if (channel.last_heartbeat_ms < limit) silent.emplace(id, channel.session);
+        }
+        return group.channels.size();
+      });
+      for (const auto& [id, session] : silent) {
+        session->close("no heartbeat within channelExpiredTimeout");
+        on_session_ended(id);
+      }
+      return is_complete;
+    };
+  };
+  const auto erase_unused = [this, visit_some, next = std::string()](WorkBudget& budget) mutable {
+    const std::int64_t limit = now_ms() - context_.config.subscription_expired_timeout_ms;
+    return visit_some(consumers_, next, budget, [&](ConsumerGroup& group) {
+      erase_subscriptions(group,
+                          [&](const Subscription& known) { return known.last_seen_ms < limit; });
+      return group.subscriptions.size();
+    });
+  };
+  if (!expiring_.is_running())
+    expiring_.start({close_silent(consumers_), close_silent(producers_), erase_unused});
 }
 
 }  // namespace gantry::broker

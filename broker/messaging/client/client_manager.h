@@ -25,6 +25,7 @@
 #include "memory/memory_budget.h"
 #include "protocol/client_connection.h"
 #include "protocol/heartbeat.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -175,6 +176,7 @@ class ClientManager final : private LifecycleListener {
   std::size_t bytes_ = 0;
   std::size_t waiting_bytes_ = 0;  // the memory that long_heartbeats_ itself uses
   std::set<std::string> groups_to_notify_;
+  runtime::Slices expiring_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> expiry_timer_, replicator_timer_, silence_timer_,
       heartbeat_timer_, notify_timer_;
 };

@@ -73,17 +73,18 @@ FilterText GroupFilters::find(std::string_view group, std::string_view topic) co
   return {data->expression_type, data->sub_string};
 }
 
-void GroupFilters::forget_deleted() {
-  const state::Proposals& tables = context_.storage.proposals();
-  for (auto group = requested_.begin(); group != requested_.end();) {
-    const bool exists = tables.find_group(group->first) != nullptr;
-    std::erase_if(group->second, [&](const auto& entry) {
+bool GroupFilters::forget_deleted(WorkBudget& budget) {
+  constexpr WorkBudget::Cost kFilterCost{300};
+  return walk_.keep_if(requested_, budget, [&](auto& group) {
+    const bool exists = context_.storage.proposals().find_group(group.first) != nullptr;
+    budget.spend(kFilterCost, group.second.size());
+    std::erase_if(group.second, [&](const auto& entry) {
       if (exists && resolve_queue(context_, entry.first)) return false;
       bytes_ -= kRequestedFilterBytes + entry.second.memory();
       return true;
     });
-    group = group->second.empty() ? requested_.erase(group) : std::next(group);
-  }
+    return !group.second.empty();
+  });
 }
 
 void GroupFilters::on_following() {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/bucket_walk.h"
 #include "base/string_hash.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
@@ -41,8 +42,8 @@ class GroupFilters final : private LifecycleListener {
   }
   // Returns an empty filter, which matches everything, if the group's filter is unknown.
   FilterText find(std::string_view group, std::string_view topic) const;
-  // Drops the filters of deleted groups and topics.
-  void forget_deleted();
+  // Drops the filters of deleted groups and topics, in slices. Returns true after the last.
+  bool forget_deleted(WorkBudget& budget);
 
  private:
   // Forgets the filters seen in requests, because a follower cannot keep them up to date.
@@ -55,6 +56,7 @@ class GroupFilters final : private LifecycleListener {
   std::size_t bytes_ = 0;
   // Maps a group and a topic to the filter of the latest pull or POP request.
   StringMap<StringMap<FilterText>> requested_;
+  BucketWalk walk_;
 };
 
 }  // namespace gantry::broker

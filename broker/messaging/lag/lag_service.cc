@@ -349,13 +349,13 @@ void LagService::resume_deferred() {
     context_.loop.post(lifetime_.guard(std::move(resume)));
 }
 
-void LagService::expire() {
-  filters_.forget_deleted();
-  matches_.expire();
+bool LagService::expire(WorkBudget& budget) {
+  if (!matches_.expire(budget)) return false;
   context_.stats.forget_watched_before(context_.clock.steady_us() - kWatchExpiryUs);
   std::erase_if(lite_counts_, [this](const auto& entry) {
     return !entry.second.is_running && bound_topic_of(context_, entry.first).empty();
   });
+  return true;
 }
 
 }  // namespace gantry::broker

@@ -75,8 +75,8 @@ class LagService {
   // Returns the group's stored offset or, failing that, the offset at which the group would start.
   QueueOffset first_unconsumed(const state::QueueKey& of, const QueueBounds& queue) const;
   GroupFilters& filters() { return filters_; }
-  // Frees the cached filters and lag counts that are no longer used. Call it periodically.
-  void expire();
+  // Frees the lag counts that are no longer used, in slices. Returns true after the last.
+  bool expire(WorkBudget& budget);
 
  private:
   struct LiteCount {

@@ -228,16 +228,30 @@ void MatchCounter::run_slice() {
   schedule_slice();
 }
 
-void MatchCounter::expire() {
+bool MatchCounter::expire(WorkBudget& budget) {
+  constexpr WorkBudget::Cost kScanCost{200};
   const std::int64_t oldest_us = context_.clock.steady_us() - kScanExpiryUs;
-  std::erase_if(scans_, [&](const auto& entry) {
-    return entry.second.filter == nullptr || entry.second.asked_us < oldest_us;
-  });
-  bytes_ = 0;
-  for (const auto& [key, scans] : scans_) {
-    bytes_ += filter_bytes(scans.text, scans.filter.get());
-    for (const auto& [id, scan] : scans.queues) bytes_ += kScanBytes + scan->matches.memory();
+  if (!expiry_) expiry_ = Expiry{{}, bytes_, 0};
+  for (auto at = scans_.lower_bound(expiry_->next); at != scans_.end();) {
+    if (budget.is_spent()) {
+      expiry_->next = at->first;
+      return false;
+    }
+    const TopicScans& scans = at->second;
+    budget.spend(kScanCost, 1 + scans.queues.size());
+    if (scans.filter == nullptr || scans.asked_us < oldest_us) {
+      at = scans_.erase(at);
+      continue;
+    }
+    expiry_->bytes_kept += filter_bytes(scans.text, scans.filter.get());
+    for (const auto& [id, scan] : scans.queues)
+      expiry_->bytes_kept += kScanBytes + scan->matches.memory();
+    ++at;
   }
+  // Memory that was added between the slices may count twice until the next time.
+  bytes_ = expiry_->bytes_kept + (bytes_ - std::min(bytes_, expiry_->bytes_before));
+  expiry_.reset();
+  return true;
 }
 
 // Drops the counts of deleted topics. They would be wrong for a new topic of the same name, which

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/lifetime.h"
+#include "base/work_budget.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/lag/group_filters.h"
 #include "broker/messaging/lag/match_spans.h"
@@ -58,8 +59,8 @@ class MatchCounter final : private state::StateMachine::Listener {
   bool may_finish_soon(const Scan& scan) const;
   // Like may_finish_soon(), but false for a scan that has stopped short of its goal before.
   bool is_young(const Scan& scan) const;
-  // Drops the scans that nobody has asked for lately.
-  void expire();
+  // Drops the scans that nobody has asked for lately, in slices. Returns true after the last.
+  bool expire(WorkBudget& budget);
 
  private:
   struct TopicScans {
@@ -93,6 +94,12 @@ class MatchCounter final : private state::StateMachine::Listener {
   const std::size_t bytes_max_;
   std::size_t bytes_ = 0;  // the memory of scans_; only expire() lowers this count
   std::map<std::pair<std::string, std::string>, TopicScans> scans_;  // by topic and group
+  // The progress of expire(): its next key, bytes_ when it began, and the memory that it has kept.
+  struct Expiry {
+    std::pair<std::string, std::string> next;
+    std::size_t bytes_before, bytes_kept;
+  };
+  std::optional<Expiry> expiry_;
   std::deque<std::weak_ptr<Scan>> waiting_;
   std::unique_ptr<runtime::Timer> slice_timer_;
   // Limits the filtering that scan() does before it returns; the rest runs in the background. All

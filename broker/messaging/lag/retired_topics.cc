@@ -14,6 +14,7 @@ namespace {
 
 constexpr Logger kRetiredLog("topics");
 constexpr std::size_t kReopenedAtOnceMax = 100;  // they share one command
+constexpr WorkBudget::Cost kTableRowCost{200};
 
 bool has_retained_messages(const MessagingContext& context, const protocol::TopicConfig& topic) {
   for (std::int32_t id = 0; id < topic.read_queue_nums; ++id) {
@@ -52,24 +53,33 @@ bool has_unconsumed_messages(const MessagingContext& context, LagService& lag,
 
 }  // namespace
 
-void reopen_retired_topics(MessagingContext& context, LagService& lag) {
-  if (!context.storage.leading()) return;
+bool reopen_retired_topics(MessagingContext& context, LagService& lag, std::string& next,
+                           WorkBudget& budget) {
+  if (!context.storage.leading()) return true;
+  const state::StateMachine& state = context.storage.state();
   std::vector<protocol::TopicConfig> reopened;
-  for (const protocol::TopicConfig* const stored : context.storage.state().topics().all()) {
+  auto at = state.topics().all().lower_bound(std::string_view(next));
+  for (; at != state.topics().all().end() && !budget.is_spent() &&
+         reopened.size() < kReopenedAtOnceMax;
+       ++at) {
+    const protocol::TopicConfig* const stored = *at;
+    budget.spend(kTableRowCost);
     if ((stored->perm & protocol::kPermRead) != 0) continue;
     const protocol::TopicConfig* const topic =
         context.storage.proposals().find_topic(stored->topic_name);
-    if (topic == nullptr || placement_of(*topic) != protocol::Placement::kRetired ||
-        !has_unconsumed_messages(context, lag, *topic))
-      continue;
+    if (topic == nullptr || placement_of(*topic) != protocol::Placement::kRetired) continue;
+    budget.spend(kTableRowCost, state.groups().size());  // its groups are searched among all
+    if (!has_unconsumed_messages(context, lag, *topic)) continue;
     protocol::TopicConfig readable = *topic;
     readable.perm |= protocol::kPermRead;
     kRetiredLog.info("topic {} is leaving again, because it has unconsumed messages",
                      readable.topic_name);
     reopened.push_back(placed(std::move(readable), protocol::Placement::kLeaving));
-    if (reopened.size() == kReopenedAtOnceMax) break;
   }
+  const bool is_complete = at == state.topics().all().end();
+  if (!is_complete) next = (*at)->topic_name;
   if (!reopened.empty()) context.storage.proposals().put_topics(std::move(reopened), {});
+  return is_complete;
 }
 
 }  // namespace gantry::broker

@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::int64_t kTrendIntervalMs = protocol::Trend::kIntervalMs;
 constexpr std::int64_t kTrendSpanMs = (kTrendRounds - 1) * kTrendIntervalMs;
-constexpr std::size_t kTrendWorkPerSlice = 1000;
+constexpr std::size_t kTrendWorkPerSlice = 400, kTopicsListedAtOnceMax = 1000;
 
 // Rounds begin at multiples of the interval, so that the points of all members can be added up.
 std::int64_t interval_start_ms(const Clock& clock) {
@@ -154,7 +154,7 @@ bool Trends::begin_next_group() {
   cursor_.group = (*next)->group_name;
   const auto* const offsets = state.offsets().tree().topics(cursor_.group);
   const std::size_t with_offsets = offsets == nullptr ? 0 : offsets->size();
-  if (with_offsets <= kTrendWorkPerSlice) {
+  if (with_offsets <= kTopicsListedAtOnceMax) {
     cursor_.topics = lag_.topics_of(cursor_.group);
     work_ += with_offsets + cursor_.topics.size();
   } else if (const std::string_view parent = lite_topic_of(**next); !parent.empty()) {

@@ -10,12 +10,19 @@
 namespace gantry::broker {
 
 void release_gone_leases(MessagingContext& context, PopService& pops) {
+  state::RowCursor first;
+  WorkBudget all = WorkBudget::unlimited();
+  release_gone_leases(context, pops, first, all);
+}
+
+bool release_gone_leases(MessagingContext& context, PopService& pops, state::RowCursor& next,
+                         WorkBudget& budget) {
   constexpr std::size_t kAcksPerStep = 1000;
-  if (!context.storage.leading()) return;
+  if (!context.storage.leading()) return true;
   const state::StateMachine& state = context.storage.state();
   std::vector<PopService::Acks> gone, taken_over;
-  state.pops().tree().for_each(
-      [&](const std::string& group, const std::string& topic, const auto& windows) {
+  const bool is_complete = state.pops().tree().walk(
+      next, budget, [&](const std::string& group, const std::string& topic, const auto& windows) {
         for (const auto& [id, window] : windows) {
           if (window.begin() != state.offsets().committed(group, topic, id)) {
             const auto& [offset, lease] = window.leases().back();
@@ -40,6 +47,7 @@ void release_gone_leases(MessagingContext& context, PopService& pops) {
   // Any step discards such a window. Unlike an ack, this one loses nothing if the offset returns.
   for (const PopService::Acks& one : taken_over)
     pops.renew(one.of, one.deliveries.front(), 0, ignore);
+  return is_complete;
 }
 
 }  // namespace gantry::broker

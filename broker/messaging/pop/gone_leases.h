@@ -11,5 +11,8 @@ namespace gantry::broker {
 // Ends the leases of messages that were purged or deleted. Also discards the leases of a queue
 // whose offset a pull consumer has moved, because that consumer has taken over their messages.
 void release_gone_leases(MessagingContext& context, PopService& pops);
+// The same in slices. Returns true after the last.
+bool release_gone_leases(MessagingContext& context, PopService& pops, state::RowCursor& next,
+                         WorkBudget& budget);
 
 }  // namespace gantry::broker

@@ -7,9 +7,16 @@ void PopAges::taken(const state::QueueKey& of, QueueOffset next, std::int64_t no
   marks_.try_emplace(of, Mark{next, now_us});
 }
 
-void PopAges::follow(const state::PopTable& windows, std::int64_t now_us) {
-  for (auto at = marks_.begin(); at != marks_.end();) {
+bool PopAges::follow(const state::PopTable& windows, std::int64_t now_us, state::QueueKey& next,
+                     WorkBudget& budget) {
+  constexpr WorkBudget::Cost kMarkCost{400};
+  for (auto at = marks_.lower_bound(next); at != marks_.end();) {
     auto& [of, mark] = *at;
+    if (budget.is_spent()) {
+      next = of;
+      return false;
+    }
+    budget.spend(kMarkCost);
     const state::PopWindow* const window = windows.find(of.group, of.topic, of.queue_id);
     if (window == nullptr) {
       at = marks_.erase(at);
@@ -19,6 +26,7 @@ void PopAges::follow(const state::PopTable& windows, std::int64_t now_us) {
     if (window->begin() >= mark.next || was_moved_back) mark = {window->next(), now_us};
     ++at;
   }
+  return true;
 }
 
 QueueOffset PopAges::overdue_before(const state::QueueKey& of, std::int64_t now_us) const {

@@ -22,8 +22,10 @@ class PopAges {
   void forget(const state::QueueKey& of) { marks_.erase(of); }
   void clear() { marks_.clear(); }
   // Each queue has one stopwatch, for its oldest unacknowledged messages. If those have been
-  // acknowledged, restarts the stopwatch at `now_us` for the messages popped since.
-  void follow(const state::PopTable& windows, std::int64_t now_us);
+  // acknowledged, restarts the stopwatch at `now_us` for the messages popped since. Works in
+  // slices, from the queue `next` on, and returns true after the last.
+  bool follow(const state::PopTable& windows, std::int64_t now_us, state::QueueKey& next,
+              WorkBudget& budget);
 
   // Unacknowledged messages below the returned offset were first popped at least kAgeMax ago.
   QueueOffset overdue_before(const state::QueueKey& of, std::int64_t now_us) const;

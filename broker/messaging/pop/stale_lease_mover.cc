@@ -28,8 +28,9 @@ StaleLeaseMover::StaleLeaseMover(MessagingContext& context, PopService& pops,
       timer_(context.loop.every(kStaleLeasePeriod, [this] { move_far_behind(); })) {}
 
 template <class Visit>
-void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
-                                const std::set<std::string>& but_groups, Visit&& visit) const {
+bool StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
+                                const std::set<std::string>& but_groups, Visit&& visit,
+                                state::RowCursor& next, WorkBudget& budget) const {
   bool go_on = true;
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
@@ -64,8 +65,8 @@ void StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       go_on = visit(StaleLease{of, offset, entry->position, lease.returns});
     }
   };
-  context_.storage.state().pops().tree().for_each(
-      [&](const std::string& group, const std::string& topic, const auto& queues) {
+  return context_.storage.state().pops().tree().walk(
+      next, budget, [&](const std::string& group, const std::string& topic, const auto& queues) {
         if (!go_on || but_groups.contains(group)) return;
         for (const auto& [id, window] : queues) visit_window({group, topic, id}, window);
       });
@@ -121,11 +122,28 @@ void StaleLeaseMover::relocate(LogPosition limit, std::move_only_function<void()
 }
 
 void StaleLeaseMover::move_far_behind() {
-  release_gone_leases(context_, pops_);
-  pops_.ages().follow(context_.storage.state().pops(), context_.clock.steady_us());
-  if (std::exchange(moving_, true)) return;
-  move_all([this](Round& round) { return find_old(LogPosition(0), kSpanMax, round); }, {},
-           [this] { moving_ = false; });
+  if (slices_.is_running()) return;
+  const auto release = [this, next = state::RowCursor()](WorkBudget& budget) mutable {
+    return release_gone_leases(context_, pops_, next, budget);
+  };
+  const auto follow = [this, next = state::QueueKey()](WorkBudget& budget) mutable {
+    return pops_.ages().follow(context_.storage.state().pops(), context_.clock.steady_us(), next,
+                               budget);
+  };
+  // Usually no message has to move, and this search in slices is all.
+  const auto search = [this, next = state::RowCursor()](WorkBudget& budget) mutable {
+    if (moving_ || !context_.storage.leading()) return true;
+    const auto found = [this](const StaleLease&) {
+      moving_ = true;
+      return false;
+    };
+    const bool is_complete = visit_old(LogPosition(0), kSpanMax, {}, found, next, budget);
+    if (!moving_) return is_complete;
+    move_all([this](Round& round) { return find_old(LogPosition(0), kSpanMax, round); }, {},
+             [this] { moving_ = false; });
+    return true;
+  };
+  slices_.start({release, follow, search});
 }
 
 // Moves batches of messages until `find` finds no more. Each further batch is posted to the event

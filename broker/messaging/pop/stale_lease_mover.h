@@ -18,6 +18,7 @@
 #include "broker/messaging/pop/lease_relocator.h"
 #include "broker/messaging/pop/pop_service.h"
 #include "broker/messaging/queue/retention_hold.h"
+#include "runtime/slices.h"
 #include "state/pop_steps.h"
 
 namespace gantry::broker {
@@ -56,9 +57,17 @@ class StaleLeaseMover final : public RetentionHold {
   // - it is stored before `limit`, or
   // - it is over `span` offsets behind the newest popped message, or
   // - it was first popped over a day ago (not checked with kAnySpan).
+  // Works in slices, and returns true after the last.
+  template <class Visit>
+  bool visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
+                 Visit&& visit, state::RowCursor& next, WorkBudget& budget) const;
   template <class Visit>
   void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
-                 Visit&& visit) const;
+                 Visit&& visit) const {
+    state::RowCursor first;
+    WorkBudget all = WorkBudget::unlimited();
+    visit_old(limit, span, but_groups, visit, first, all);
+  }
   // Puts the next batch of messages to move into round.left. Returns false if there are none.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
@@ -75,6 +84,7 @@ class StaleLeaseMover final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   bool moving_ = false;
+  runtime::Slices slices_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;
 };

@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <limits>
+#include <vector>
 
+#include "base/bucket_walk.h"
 #include "broker/common/memory_budgets.h"
 #include "runtime/process_limits.h"
 
@@ -111,17 +113,23 @@ QuotaUsage QuotaAccounts::usage(const protocol::Quota& quota) const {
 }
 
 void QuotaAccounts::sweep() {
-  const std::int64_t now_us = context_.clock.steady_us();
+  if (sweeping_.is_running()) return;
+  std::vector<runtime::Slices::Step> steps;
   for (auto& accounts : accounts_) {
-    std::erase_if(accounts, [&](const auto& entry) {
-      refresh(*entry.second);
-      return entry.second.use_count() == 1 && entry.second->is_idle(now_us);
+    steps.emplace_back([this, &accounts, walk = BucketWalk()](WorkBudget& budget) mutable {
+      const std::int64_t now_us = context_.clock.steady_us();
+      return walk.keep_if(accounts, budget, [&](const auto& entry) {
+        refresh(*entry.second);
+        return entry.second.use_count() > 1 || !entry.second->is_idle(now_us);
+      });
     });
   }
-  std::erase_if(usages_, [&](const auto& entry) {
-    const auto& [kind, name] = entry.first;
-    return entry.second.use_count() == 1 &&
-           !context_.storage.state().quotas().all(kind).contains(name);
+  sweeping_.start(std::move(steps), [this] {
+    std::erase_if(usages_, [&](const auto& entry) {
+      const auto& [kind, name] = entry.first;
+      return entry.second.use_count() == 1 &&
+             !context_.storage.state().quotas().all(kind).contains(name);
+    });
   });
 }
 

@@ -15,6 +15,7 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/quota/token_bucket.h"
 #include "protocol/quota.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -93,6 +94,7 @@ class QuotaAccounts {
   std::uint64_t created_ = 0;
   std::array<StringMap<std::shared_ptr<QuotaAccount>>, protocol::kQuotaKindNames.size()> accounts_;
   std::map<std::pair<protocol::QuotaKind, std::string>, std::shared_ptr<QuotaUsage>> usages_;
+  runtime::Slices sweeping_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> timer_;
 };
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "base/bucket_walk.h"
 #include "base/lifetime.h"
 #include "base/string_hash.h"
 #include "broker/common/log_lookup.h"
@@ -61,8 +62,10 @@ class TimerDelivery final : private LifecycleListener,
     std::uint64_t stored = 0, delivered = 0;
   };
   const StringMap<TopicCounts>& counts() const { return counts_; }
-  void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {
-    std::erase_if(counts_, [&](const auto& entry) { return !exists(entry.first); });
+  bool keep_counts_only(const std::function<bool(std::string_view topic)>& exists,
+                        WorkBudget& budget) {
+    return counts_walk_.keep_if(counts_, budget,
+                                [&](const auto& entry) { return exists(entry.first); });
   }
   // How long the earliest pending timer has been due, or 0 if none is due.
   std::int64_t behind_ms() const;
@@ -129,6 +132,7 @@ class TimerDelivery final : private LifecycleListener,
   bool fetching_ = false, held_ = false;
   mutable QueueOffset stored_from_;  // no timer below this offset is pending
   StringMap<TopicCounts> counts_;
+  BucketWalk counts_walk_;
   TimerCensus census_{context_, *this};
   std::unique_ptr<runtime::Timer> move_timer_;
   Lifetime lifetime_;

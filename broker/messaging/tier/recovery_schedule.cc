@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/tier/recovery_schedule.h"
 
+#include <deque>
+
 #include "errors/cause.h"
 #include "logging/log.h"
 #include "replog/log_repair.h"
@@ -18,6 +20,16 @@ constexpr std::size_t kFilesPerPoint = 3;
 // has less to copy.
 constexpr std::int64_t kBacklogWaitUs = 20'000'000;
 constexpr std::int64_t kOverdueIntervals = 5, kOverdueSecondsMin = 20;
+
+// Frees each piece as soon as it is copied.
+std::string join_pieces(std::deque<std::string>& pieces) {
+  std::size_t size = 0;
+  for (const std::string& piece : pieces) size += piece.size();
+  std::string whole;
+  whole.reserve(size);
+  for (; !pieces.empty(); pieces.pop_front()) whole += pieces.front();
+  return whole;
+}
 
 }  // namespace
 
@@ -173,13 +185,27 @@ void RecoverySchedule::write(Writer::Source source) {
   manifest.set_terms(storage::terms_to_store(storage));
   storage.advance_state();
   oldest_end_ = std::min(oldest_end_, end);
-  run(
-      [source = std::move(source), manifest = std::move(manifest), ends = std::move(ends),
-       snapshot = storage.state().serialize_snapshot()](Writer& writer) mutable -> Result<void> {
-        GANTRY_TRY(writer.read_files(source));
-        return writer.finish(source, std::move(manifest), snapshot, ends);
-      },
-      written);
+  const auto encoder =
+      std::make_shared<state::StateEncoder>(storage.state(), storage.state().applied());
+  const auto pieces = std::make_shared<std::deque<std::string>>(1);
+  const auto encode = [encoder, pieces](WorkBudget& budget) {
+    return encoder->encode(budget, [&](std::string_view bytes) {
+      constexpr std::size_t kPieceBytes = 64U << 10;  // a longer string takes long to grow
+      (pieces->back().size() < kPieceBytes ? pieces->back() : pieces->emplace_back()).append(bytes);
+    });
+  };
+  auto upload = [source = std::move(source), manifest = std::move(manifest), ends = std::move(ends),
+                 pieces](Writer& writer) mutable -> Result<void> {
+    const std::string snapshot = join_pieces(*pieces);
+    GANTRY_TRY(writer.read_files(source));
+    return writer.finish(source, std::move(manifest), snapshot, ends);
+  };
+  is_busy_ = true;
+  encoding_.start({encode},
+                  [this, stop = term_end_, upload = std::move(upload), written]() mutable {
+                    is_busy_ = false;
+                    if (!stop.stop_requested()) run(std::move(upload), written);
+                  });
 }
 
 // Records the failure to write a recovery point. Old recovery points are still deleted, because if

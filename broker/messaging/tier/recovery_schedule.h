@@ -7,6 +7,7 @@
 #include "base/lifetime.h"
 #include "broker/messaging/tier/shared_settings.h"
 #include "protocol/tier_status.h"
+#include "runtime/slices.h"
 #include "storage/pending_begin.h"
 
 namespace gantry::broker {
@@ -59,6 +60,7 @@ class RecoverySchedule {
   std::vector<backup::RecoveryPoint> stranded_;
   std::int64_t up_to_date_ms_ = 0, term_begin_ms_ = 0;
   std::string error_;
+  runtime::Slices encoding_{context_.loop, context_.clock};
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> worker_;  // created on first use
 };

@@ -15,6 +15,7 @@
 #include "broker/messaging/quota/read_quota.h"
 #include "broker/messaging/trace/message_copy.h"
 #include "protocol/message_history.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -56,7 +57,8 @@ class GroupExplainer final : private LifecycleListener {
   void on_stopping() override { timer_.reset(); }
 
   // Notes where each online group is, so that a stuck group can be told from a slow one.
-  void sample();
+  // `count` is the number of queues in this period so far. Returns true after the last slice.
+  bool sample(std::size_t& count, WorkBudget& budget);
   // Returns what keeps the group from reading any message of the queue.
   std::optional<protocol::TraceState> obstacle(const std::string& group,
                                                const std::string& queue) const;
@@ -71,6 +73,7 @@ class GroupExplainer final : private LifecycleListener {
   const ReadQuota& quota_;
   RecentTable<Progress> progress_;
   std::string next_group_;  // where the next sample continues
+  runtime::Slices sampling_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> timer_;
 };
 

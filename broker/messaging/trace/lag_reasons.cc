@@ -24,18 +24,26 @@ constexpr std::int64_t kTagSamples = 1024, kSqlSamples = 128;
 
 void GroupExplainer::on_leading(Term /*term*/) {
   progress_ = {};
-  timer_ = context_.loop.every(kProgressPeriod, [this] { sample(); });
+  timer_ = context_.loop.every(kProgressPeriod, [this] {
+    if (sampling_.is_running()) return;
+    sampling_.start({[this, count = std::size_t{0}](WorkBudget& budget) mutable {
+      return sample(count, budget);
+    }});
+  });
 }
 
-void GroupExplainer::sample() {
+bool GroupExplainer::sample(std::size_t& count, WorkBudget& budget) {
+  constexpr WorkBudget::Cost kQueueCost{700};
+  if (!context_.storage.leading()) return true;
   const std::int64_t now_ms = context_.clock.steady_us() / 1000;
   const auto& groups = clients_.all_consumers();
   auto group = groups.lower_bound(next_group_);
-  for (std::size_t count = 0; group != groups.end() && count < kSampledQueuesMax; ++group) {
+  for (; group != groups.end() && count < kSampledQueuesMax && !budget.is_spent(); ++group) {
     for (const auto& [topic, subscription] : group->second.subscriptions) {
       if (++count > 2 * kSampledQueuesMax) break;
       const std::vector<QueueLag> queues = lag_.unfiltered_lag(group->first, topic);
       count += queues.size();
+      budget.spend(kQueueCost, 1 + queues.size());
       for (std::size_t id = 0; id < queues.size(); ++id) {
         const std::uint64_t key = hashed_key(group->first, topic, id);
         const auto oldest = queues[id].oldest_unacknowledged;
@@ -52,6 +60,7 @@ void GroupExplainer::sample() {
     }
   }
   next_group_ = group == groups.end() ? "" : group->first;
+  return group == groups.end() || count >= kSampledQueuesMax;
 }
 
 // Collects the reasons of one group.

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 
+#include "base/bucket_walk.h"
 #include "base/string_hash.h"
 #include "broker/messaging/append/message_appender.h"
 #include "broker/messaging/context.h"
@@ -54,8 +55,10 @@ class TransactionEnder final : private storage::CommitObserver {
   bool awaits_retry(LogPosition half) const;
 
   const StringMap<TopicCounts>& counts() const { return counts_; }
-  void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {
-    std::erase_if(counts_, [&](const auto& entry) { return !exists(entry.first); });
+  bool keep_counts_only(const std::function<bool(std::string_view topic)>& exists,
+                        WorkBudget& budget) {
+    return counts_walk_.keep_if(counts_, budget,
+                                [&](const auto& entry) { return exists(entry.first); });
   }
 
  private:
@@ -83,6 +86,7 @@ class TransactionEnder final : private storage::CommitObserver {
   LogPosition term_begin_;
   std::int64_t term_begin_ms_ = 0;
   StringMap<TopicCounts> counts_;
+  BucketWalk counts_walk_;
 };
 
 }  // namespace gantry::broker

@@ -39,8 +39,9 @@ class Transactions final : private LifecycleListener, public RetentionHold {
     checks_.relocate(limit, std::move(done));
   }
 
-  void keep_counts_only(const std::function<bool(std::string_view topic)>& exists) {
-    ender_.keep_counts_only(exists);
+  bool keep_counts_only(const std::function<bool(std::string_view topic)>& exists,
+                        WorkBudget& budget) {
+    return ender_.keep_counts_only(exists, budget);
   }
   const TransactionEnder& ender() const { return ender_; }
 

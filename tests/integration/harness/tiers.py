@@ -31,7 +31,7 @@ HEAVY = (
     "tier.requests-do-not-grow-*", "tls.members-get-it-one-by-one-*", "members.all-in-maintenance",
     "members.who-is-far-behind-*", "join.waits-for-who-has-much-*", "limits.grpc-streams-that-are-never-read",
     "limits.the-lag-of-many-lite-topics", "limits.answers-that-*", "limits.grpc-requests-of-many-empty-parts",
-    "limits.many-connections-ask-for-lists", "limits.pulls-that-wait",
+    "limits.many-connections-ask-for-lists", "limits.pulls-that-wait", "limits.defaults-serve-5000-topics",
     "placement-clients.*", "placement-scale.*", "autoscaling-scale.*",
     "spring.*", "standby-clients.*", "history-clients.*", "cli.daily-commands-on-rocketmq-4",
     "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",

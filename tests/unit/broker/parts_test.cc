@@ -198,7 +198,9 @@ TEST(StatsItem, RatesOverTheLastMinute) {
   EXPECT_EQ(item.minute().sum, 300);
   EXPECT_DOUBLE_EQ(item.minute().tps, 5.0);
   EXPECT_DOUBLE_EQ(item.minute().avgpt, 5.0);
-  EXPECT_DOUBLE_EQ(item.rate(10), 5.0);
+  RecentRate recent;
+  for (int i = 0; i <= 20; ++i) recent.sample(100'000 + i * 10'000, i * 50);
+  EXPECT_DOUBLE_EQ(recent.rate(10), 5.0);
   StatsItem fresh;  // counted before its first sample
   fresh.sample(50'000, 40, 4);
   EXPECT_EQ(fresh.minute().sum, 40);

@@ -264,7 +264,7 @@ TEST_F(Registrar, AStopTakesItOutOfTheRoutes) {
 
 class ManyTopicsRegistrar : public Registrar {
  protected:
-  static constexpr int kTopics = 4000;  // three parts
+  static constexpr int kTopics = 4000;  // a dozen parts
   static std::string name(int i) { return std::string(100, 'T') + std::to_string(10000 + i); }
 
   void start_with_many() {
@@ -299,7 +299,7 @@ TEST_F(ManyTopicsRegistrar, ARoundNamesEveryTopicOnceAndAChangeGoesByItself) {
   std::multiset<std::string> named;
   for (const Command& part : parts()) {
     EXPECT_EQ(part.find("beginsRound"), named.empty() ? "true" : "false");
-    EXPECT_LT(part.body.size(), 600'000U);
+    EXPECT_LT(part.body.size(), 150'000U);
     for (const auto& [topic, config] : topics_of(part)) named.insert(topic);
   }
   for (int i = 0; i < kTopics; ++i) ASSERT_EQ(named.count(name(i)), 1U) << i;

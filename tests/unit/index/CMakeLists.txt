@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 
-gantry_test(NAME consume_queue_test LABEL unit SRCS consume_queue_test.cc queue_bounds_test.cc queue_damage_test.cc tag_search_test.cc DEPS index sim)
+gantry_test(NAME consume_queue_test LABEL unit SRCS consume_queue_test.cc queue_bounds_test.cc queue_damage_test.cc queue_slices_test.cc tag_search_test.cc DEPS index sim)
 
 gantry_test(NAME key_index_test LABEL unit
   SRCS

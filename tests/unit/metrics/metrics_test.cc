@@ -41,6 +41,17 @@ TEST(Metrics, counters_of_several_shards_are_one_series) {
             "test_sent_total{topic=\"b\"} 7\n");
 }
 
+TEST(Metrics, a_large_family_has_one_header_and_all_series_in_order) {
+  Registry registry(Labels{{"zone", "z"}});
+  const auto collector = registry.add_collector([](Sink& sink) {
+    for (int i = 1999; i >= 1000; --i) sink.sample(kDepth, {{"topic", std::to_string(i)}}, 1);
+  });
+  std::string expected = "# HELP test_depth Queue depth\n# TYPE test_depth gauge\n";
+  for (int i = 1000; i < 2000; ++i)
+    expected += "test_depth{topic=\"" + std::to_string(i) + "\",zone=\"z\"} 1\n";
+  EXPECT_EQ(registry.scrape(), expected);
+}
+
 TEST(Metrics, label_order_does_not_make_another_series) {
   Registry registry;
   const auto first = registry.gauge(kDepth, {{"a", "1"}, {"b", "2"}});

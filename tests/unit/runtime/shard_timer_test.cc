@@ -13,17 +13,17 @@ namespace gantry::runtime {
 namespace {
 
 using std::chrono::milliseconds;
-using Clock = std::chrono::steady_clock;
+using SteadyClock = std::chrono::steady_clock;
 
-void busy_until(Clock::time_point when) {
-  while (Clock::now() < when) {
+void busy_until(SteadyClock::time_point when) {
+  while (SteadyClock::now() < when) {
   }
 }
 
 TEST(ShardTimer, FiresOnceAndNotEarly) {
   Shard shard("t");
   int fired = 0;
-  const auto begin = Clock::now();
+  const auto begin = SteadyClock::now();
   const auto timer = shard.after(milliseconds(10), [&] {
     EXPECT_TRUE(shard.on_shard());
     ++fired;
@@ -31,21 +31,21 @@ TEST(ShardTimer, FiresOnceAndNotEarly) {
   });
   shard.run();
   EXPECT_EQ(fired, 1);
-  EXPECT_GE(Clock::now() - begin, milliseconds(10));
+  EXPECT_GE(SteadyClock::now() - begin, milliseconds(10));
 }
 
 TEST(ShardTimer, AtIsFinerThanAMillisecond_WallTime) {
   Shard shard("t");
   constexpr auto kDelay = std::chrono::microseconds(200);
   constexpr int kTimes = 100;  // one of them is on time, on a busy machine too
-  Clock::duration shortest = Clock::duration::max();
+  SteadyClock::duration shortest = SteadyClock::duration::max();
   int fired = 0;
   std::unique_ptr<Timer> timer;
   const std::function<void()> next = [&] {
     if (++fired > kTimes) return shard.stop();
-    const auto begin = Clock::now();
+    const auto begin = SteadyClock::now();
     timer = shard.at(begin + kDelay, [&, begin] {
-      shortest = std::min(shortest, Clock::now() - begin);
+      shortest = std::min(shortest, SteadyClock::now() - begin);
       next();
     });
   };
@@ -72,14 +72,14 @@ TEST(ShardTimer, EveryRepeatsUntilItIsCancelledFromItsOwnFunction) {
 TEST(ShardTimer, ALateRepeatingTimerDoesNotCatchUpInABurst) {
   Shard shard("t");
   int fired = 0;
-  const auto begin = Clock::now();
+  const auto begin = SteadyClock::now();
   const auto timer = shard.every(milliseconds(10), [&] {
-    if (++fired == 1) busy_until(Clock::now() + milliseconds(50));
+    if (++fired == 1) busy_until(SteadyClock::now() + milliseconds(50));
     if (fired == 3) shard.stop();
   });
   shard.run();
   // 10, then 50 busy and at once the second, then a whole period to the third.
-  EXPECT_GE(Clock::now() - begin, milliseconds(70));
+  EXPECT_GE(SteadyClock::now() - begin, milliseconds(70));
 }
 
 TEST(ShardTimer, MayDestroyItselfInItsFunction) {
@@ -114,7 +114,7 @@ TEST(ShardTimer, OneThatIsDueAlreadyCanStillBeCancelled) {
       second->cancel();
     });
     second = shard.after(milliseconds(2), [&] { fired += 100; });
-    busy_until(Clock::now() + milliseconds(5));
+    busy_until(SteadyClock::now() + milliseconds(5));
   });
   const auto end = shard.after(milliseconds(30), [&] { shard.stop(); });
   shard.run();

@@ -19,7 +19,7 @@ using testing::DiskOperation;
 using testing::PowerCutFileSystem;
 
 TEST_F(StorageTest, ManyQueuesAreWrittenInSeveralTurnsAndAllBeforeTheCheckpoint) {
-  constexpr std::size_t kTopics = 4 * WriteBack::kQueuesPerIteration;
+  constexpr std::size_t kTopics = 200;
   PowerCutFileSystem disk;
   std::unique_ptr<PowerCutFileSystem> next;
   int messages = 0;  // in each topic
@@ -39,7 +39,10 @@ TEST_F(StorageTest, ManyQueuesAreWrittenInSeveralTurnsAndAllBeforeTheCheckpoint)
       rig.on_shard([&] {
         end = rig.storage->log().committed();
         rig.storage->checkpoints().take();
-        sliced = rig.storage->queues().dirty_count() == kTopics - WriteBack::kQueuesPerIteration;
+        std::size_t unwritten = 0;
+        for (std::size_t i = 0; i < kTopics; ++i)
+          unwritten += rig.storage->queues().get(name(i), 0).dirty() ? 1U : 0U;
+        sliced = unwritten > kTopics * 3 / 4;
       });
       const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
       for (bool durable = false; !durable;) {
@@ -57,6 +60,43 @@ TEST_F(StorageTest, ManyQueuesAreWrittenInSeveralTurnsAndAllBeforeTheCheckpoint)
       EXPECT_EQ(rig.storage->queues().get(name(i), 0).max().v, messages) << name(i);
     }
   });
+}
+
+TEST_F(StorageTest, ATrimOfManyQueuesLeadsNoReaderToADeletedFileAndKeepsTheirEnds) {
+  constexpr int kTopics = 200;
+  const auto name = [](int number) { return "T" + std::to_string(number); };
+  PowerCutFileSystem disk;
+  Rig rig(disk, config_);
+  ASSERT_TRUE(rig.start());
+  std::promise<Result<void>> raised, proposed;
+  rig.on_shard([&] {
+    rig.storage->proposals().set_feature_level(
+        state::kSupportedFeatureLevel, [&](Result<void> r) { raised.set_value(std::move(r)); });
+  });
+  ASSERT_TRUE(raised.get_future().get());
+  for (int i = 0; i < kTopics; ++i) {
+    ASSERT_TRUE(rig.put_topic(name(i)));
+    rig.put_messages(name(i), 1, 10);
+  }
+  ASSERT_TRUE(rig.put_topic("later"));
+  rig.put_messages("later", 80, 5000);
+  const LogPosition trim(3 * kFileBytes);
+  rig.on_shard([&] {
+    rig.storage->propose_trim(trim, [&](Result<void> r) { proposed.set_value(std::move(r)); });
+  });
+  ASSERT_TRUE(proposed.get_future().get());
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  for (bool is_trimmed = false; !is_trimmed;) {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline) << "no trim";
+    rig.on_shard([&] {
+      is_trimmed = rig.storage->log().begin() == trim;
+      for (int i = 0; is_trimmed && i < kTopics; ++i) {
+        EXPECT_EQ(rig.storage->queues().get(name(i), 0).min().v, 1) << name(i);
+        EXPECT_EQ(rig.storage->state().topics().queue_ends(name(i)).size(), 1U) << name(i);
+      }
+    });
+  }
+  rig.expect_queues_match_log();
 }
 
 // With ASYNC_FLUSH a power cut takes committed records. The state, its snapshot and the queues must
