@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 
 #include "base/bytes.h"
@@ -55,6 +56,19 @@ TEST(StringMap, FindsByView) {
   StringMap<int> map;
   map["abc"] = 1;
   EXPECT_NE(map.find(std::string_view("abcd").substr(0, 3)), map.end());
+}
+
+TEST(StringHash, EveryByteAndTheLengthCount) {
+  std::set<std::size_t> hashes;
+  std::size_t texts = 0;
+  for (std::size_t size = 0; size <= 70; ++size) {
+    for (std::size_t changed = 0; changed <= size; ++changed, ++texts) {
+      std::string text(size, 'a');
+      if (changed < size) text[changed] = 'b';
+      hashes.insert(StringHash()(text));
+    }
+  }
+  EXPECT_EQ(hashes.size(), texts);
 }
 
 TEST(LastFound, KnowsOneEntryUntilItIsToldToForget) {
