@@ -11,15 +11,19 @@
 
 namespace gantry {
 
+template <class T>
+[[gnu::noinline]] bool read_any_decimal(std::string_view text, T& out) {
+  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), out);
+  return error == std::errc() && stop == text.data() + text.size();
+}
+
 // Like std::from_chars, but the number must fill `text`. Returns false otherwise.
 template <class T>
 bool read_decimal(std::string_view text, T& out) {
   const char* at = text.data();
   const char* const end = at + text.size();
-  if (at == end || text.size() > std::numeric_limits<T>::digits10 || *at == '-') {
-    const auto [stop, error] = std::from_chars(at, end, out);
-    return error == std::errc() && stop == end;
-  }
+  if (at == end || text.size() > std::numeric_limits<T>::digits10 || *at == '-')
+    return read_any_decimal(text, out);
   std::uint64_t value = 0;
   if (text.size() >= 8) {
     // Converts eight digits at once, by merging neighbours into pairs, fours and then the whole.

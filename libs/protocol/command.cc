@@ -2,7 +2,6 @@
 #include "protocol/command.h"
 
 #include <charconv>
-#include <cstring>
 
 #include "base/ascii.h"
 #include "base/bytes.h"
@@ -15,14 +14,6 @@ namespace {
 constexpr std::array<std::string_view, 14> kLanguageNames = {
     "JAVA",  "CPP",  "DOTNET", "PYTHON", "DELPHI", "ERLANG", "RUBY",
     "OTHER", "HTTP", "GO",     "PHP",    "OMS",    "RUST",   "NODE_JS"};
-
-bool same_key(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  if (a.empty()) return true;
-  // Most keys differ in the first byte or have only one: no call then.
-  return a.front() == b.front() &&
-         (a.size() == 1 || std::memcmp(a.data() + 1, b.data() + 1, a.size() - 1) == 0);
-}
 
 template <class T>
 std::optional<T> parse_whole(std::optional<std::string_view> text) {
@@ -48,7 +39,7 @@ std::string_view language_name(Language language) {
 
 Language language_from_name(std::string_view name) {
   for (std::size_t i = 0; i < kLanguageNames.size(); ++i) {
-    if (kLanguageNames[i] == name) return static_cast<Language>(i);
+    if (same_text(kLanguageNames[i], name)) return static_cast<Language>(i);
   }
   return Language::kUnknown;
 }
@@ -58,10 +49,12 @@ Language language_from_code(std::int64_t code) {
   return known ? static_cast<Language>(code) : Language::kUnknown;
 }
 
-const ExtField* ExtFields::lookup(std::string_view key) const {
-  if ((seen_ & key_bit(key)) == 0) return nullptr;
-  for (const ExtField& field : all()) {
-    if (same_key(field.key, key)) return &field;
+const ExtField* ExtFields::search(std::string_view key, std::size_t likely_index) const {
+  const std::span<const ExtField> fields = all();
+  if (likely_index < fields.size() && same_text(fields[likely_index].key, key)) [[likely]]
+    return &fields[likely_index];
+  for (const ExtField& field : fields) {
+    if (same_text(field.key, key)) return &field;
   }
   return nullptr;
 }
@@ -72,7 +65,7 @@ void ExtFields::add_slow(std::string_view key, std::string_view value) {
     (spill_.empty() ? inline_[index] : spill_[index]).value = value;
     return;
   }
-  seen_ |= key_bit(key);
+  seen_ |= std::uint64_t{1} << slot_of(key);
   if (spill_.empty() && inline_count_ < kInline) {
     inline_[inline_count_++] = {key, value};
     return;
@@ -94,17 +87,6 @@ void ExtFields::erase(std::string_view key) {
   std::copy(inline_.begin() + index + 1,
             inline_.begin() + static_cast<std::ptrdiff_t>(inline_count_), inline_.begin() + index);
   --inline_count_;
-}
-
-std::optional<std::string_view> ExtFields::find(std::string_view key) const {
-  const ExtField* field = lookup(key);
-  if (field == nullptr) return std::nullopt;
-  return field->value;
-}
-
-std::string_view ExtFields::get(std::string_view key) const {
-  const ExtField* field = lookup(key);
-  return field == nullptr ? std::string_view() : field->value;
 }
 
 bool ExtFields::get_bool(std::string_view key, bool fallback) const {

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/bytes.h"
 #include "base/result.h"
 
 namespace gantry::protocol {
@@ -68,8 +69,14 @@ class ExtFields {
   bool present() const { return present_; }  // false: the header had no extFields member at all
   void set_present() { present_ = true; }
 
-  std::optional<std::string_view> find(std::string_view key) const;
-  std::string_view get(std::string_view key) const;  // "" when absent
+  std::optional<std::string_view> find(std::string_view key) const {
+    const ExtField* const field = lookup(key);
+    return field == nullptr ? std::nullopt : std::optional(field->value);
+  }
+  std::string_view get(std::string_view key) const {  // "" when absent
+    const ExtField* const field = lookup(key);
+    return field == nullptr ? std::string_view() : field->value;
+  }
   bool get_bool(std::string_view key, bool fallback) const;
   // nullopt when absent or not a whole decimal number of that width.
   std::optional<std::int32_t> get_int32(std::string_view key) const;
@@ -77,30 +84,37 @@ class ExtFields {
 
  private:
   static constexpr std::size_t kInline = 24;
-  static std::uint64_t key_bit(std::string_view key);
-  const ExtField* lookup(std::string_view key) const;
+  static std::size_t slot_of(std::string_view key);
+  const ExtField* lookup(std::string_view key) const {
+    const std::size_t slot = slot_of(key);
+    return (seen_ >> slot & 1U) == 0 ? nullptr : search(key, first_in_[slot]);
+  }
+  const ExtField* search(std::string_view key, std::size_t likely_index) const;
   void add_slow(std::string_view key, std::string_view value);
 
   std::array<ExtField, kInline> inline_;  // the first inline_count_ are set
   std::size_t inline_count_ = 0;
   std::vector<ExtField> spill_;  // all fields, once there are more than kInline
-  std::uint64_t seen_ = 0;       // key_bit of every key: a clear bit saves the search
+  std::uint64_t seen_ = 0;       // a bit for the slot of every key: a clear bit saves the search
+  std::array<std::uint8_t, 64> first_in_{};  // where each slot's first key probably is in all()
   bool present_ = false;
 };
 
-inline std::uint64_t ExtFields::key_bit(std::string_view key) {
-  if (key.empty()) return 1;
+inline std::size_t ExtFields::slot_of(std::string_view key) {
+  if (key.empty()) return 0;
   const std::size_t first = static_cast<unsigned char>(key.front());
   const std::size_t last = static_cast<unsigned char>(key.back());
-  // One-letter keys, the form of SEND_MESSAGE_V2, never share a bit.
-  return std::uint64_t{1} << ((first ^ (last << 2U) ^ (key.size() * 5)) & 63U);
+  // With these factors, no two keys of a send, a pull, a pop or an ack share a slot.
+  return (2 * first + 3 * last + key.size()) & 63U;
 }
 
 inline void ExtFields::add(std::string_view key, std::string_view value) {
-  const std::uint64_t bit = key_bit(key);
-  if ((seen_ & bit) == 0 && inline_count_ < kInline) [[likely]] {
-    seen_ |= bit;
-    inline_[inline_count_++] = {key, value};
+  const std::size_t slot = slot_of(key), index = inline_count_;
+  if ((seen_ >> slot & 1U) == 0 && index < kInline) [[likely]] {
+    seen_ |= std::uint64_t{1} << slot;
+    inline_[index] = {key, value};
+    inline_count_ = index + 1;
+    first_in_[slot] = static_cast<std::uint8_t>(index);
     return;
   }
   add_slow(key, value);
@@ -185,9 +199,12 @@ void encode(const Command& command, std::string& out);
 // Hot path: appends a response frame piece by piece without building a Command.
 //   ResponseWriter w(out, code, opaque); w.ext("queueId", 3); w.remark("FOUND");
 //   w.finish(body_size); then append exactly body_size bytes to `out`.
+// Nothing else may append to `out` before finish().
 class ResponseWriter {
  public:
   ResponseWriter(std::string& out, std::int32_t code, std::int32_t opaque);
+  ResponseWriter(const ResponseWriter&) = delete;
+  ResponseWriter& operator=(const ResponseWriter&) = delete;
   // The value is escaped; the key is a name of ours and needs none.
   void ext(std::string_view key, std::string_view value);
   void ext(std::string_view key, std::int64_t value);
@@ -196,9 +213,16 @@ class ResponseWriter {
   void finish(std::size_t body_size);
 
  private:
-  void short_field(std::string_view key, std::string_view plain);
+  static constexpr std::size_t kTextBytesMax = 128, kStepBytesMax = 2 * kTextBytesMax;
+
+  char* room();  // returns where the next kStepBytesMax bytes can go
+  void flush();
+  char* begin_field(char* at, std::string_view key);
   void close_ext();
+
   std::string& out_;
+  std::array<char, 3 * kStepBytesMax> buffer_;  // most headers reach `out_` in one append
+  char* end_ = buffer_.data();
   std::size_t frame_begin_;
   std::int32_t opaque_;
   bool ext_open_ = true;

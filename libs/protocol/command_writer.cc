@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // JSON headers that leave: members in alphabetical order, as Java writes them.
+#include <array>
+#include <cassert>
 #include <charconv>
 #include <cstring>
+#include <utility>
 
 #include "base/bytes.h"
 #include "protocol/command.h"
@@ -12,27 +15,17 @@ namespace {
 
 constexpr std::size_t kLengths = 8;       // the length field, and serialize type with header length
 constexpr std::size_t kNumberBytes = 20;  // of an int64 with its sign
-constexpr std::size_t kShortField = 128;  // key and value that fit into a Piece
 
-// Small pieces are put together here, so that the string grows once per field.
-class Piece {
- public:
-  Piece& put(std::string_view text) {
-    if (!text.empty()) std::memcpy(end_, text.data(), text.size());
-    end_ += text.size();
-    return *this;
-  }
-  template <class T>
-  Piece& put_number(T value) {
-    end_ = std::to_chars(end_, bytes_ + sizeof bytes_, value).ptr;
-    return *this;
-  }
-  std::string_view view() const { return {bytes_, static_cast<std::size_t>(end_ - bytes_)}; }
+[[gnu::always_inline]] inline char* put(char* at, std::string_view text) {
+  if (!text.empty()) std::memcpy(at, text.data(), text.size());
+  return at + text.size();
+}
 
- private:
-  char bytes_[192];
-  char* end_ = bytes_;
-};
+char* put_number(char* at, std::int64_t value) {
+  if (value < 0 || value > 9) return std::to_chars(at, at + kNumberBytes, value).ptr;
+  *at = static_cast<char>('0' + value);
+  return at + 1;
+}
 
 // At most `size` bytes, not ending inside a UTF-8 sequence.
 std::string_view cut(std::string_view text, std::size_t size) {
@@ -41,11 +34,14 @@ std::string_view cut(std::string_view text, std::size_t size) {
   return text.substr(0, size);
 }
 
-void begin_frame(std::string& out, std::int32_t code) {
-  Piece piece;
-  piece.put(std::string_view("\0\0\0\0\0\0\0\0{\"code\":", kLengths + 8)).put_number(code);
-  piece.put(",\"extFields\":{");
-  out += piece.view();
+char* put_frame_begin(char* at, std::int32_t code) {
+  at = put(at, std::string_view("\0\0\0\0\0\0\0\0{\"code\":", kLengths + 8));
+  return put(put_number(at, code), ",\"extFields\":{");
+}
+
+char* put_header_end(char* at, std::int32_t version) {
+  at = put(at, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":");
+  return put(put_number(at, version), "}");
 }
 
 void append_string(std::string& out, std::string_view text) {
@@ -54,10 +50,7 @@ void append_string(std::string& out, std::string_view text) {
   out += '"';
 }
 
-void end_frame(std::string& out, std::size_t begin, std::int32_t version, std::size_t body_size) {
-  Piece piece;
-  piece.put(",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":").put_number(version).put("}");
-  out += piece.view();
+void set_lengths(std::string& out, std::size_t begin, std::size_t body_size) {
   const std::size_t header_size = out.size() - begin - kLengths;
   char* const lengths = out.data() + begin;
   store_be(lengths, static_cast<std::uint32_t>(4 + header_size + body_size));
@@ -68,61 +61,68 @@ void end_frame(std::string& out, std::size_t begin, std::int32_t version, std::s
 
 ResponseWriter::ResponseWriter(std::string& out, std::int32_t code, std::int32_t opaque)
     : out_(out), frame_begin_(out.size()), opaque_(opaque) {
-  begin_frame(out_, code);
+  end_ = put_frame_begin(end_, code);
+}
+
+void ResponseWriter::flush() {
+  out_.append(buffer_.data(), static_cast<std::size_t>(end_ - buffer_.data()));
+  end_ = buffer_.data();
+}
+
+[[gnu::always_inline]] inline char* ResponseWriter::room() {
+  if (end_ > buffer_.data() + buffer_.size() - kStepBytesMax) flush();
+  return end_;
+}
+
+[[gnu::always_inline]] inline char* ResponseWriter::begin_field(char* at, std::string_view key) {
+  if (!std::exchange(first_ext_, false)) *at++ = ',';
+  return put(put(put(at, "\""), key), "\":\"");
 }
 
 void ResponseWriter::ext(std::string_view key, std::string_view value) {
-  if (key.size() + value.size() <= kShortField && is_plain_json_text(value)) {
-    short_field(key, value);
+  if (key.size() + value.size() <= kTextBytesMax && is_plain_json_text(value)) {
+    end_ = put(put(begin_field(room(), key), value), "\"");
     return;
   }
-  if (!first_ext_) out_ += ',';
-  first_ext_ = false;
+  flush();
+  if (!std::exchange(first_ext_, false)) out_ += ',';
   append_string(out_, key);
   out_ += ':';
   append_string(out_, value);
 }
 
 void ResponseWriter::ext(std::string_view key, std::int64_t value) {
-  char digits[kNumberBytes];
-  const char* const end = std::to_chars(digits, digits + sizeof digits, value).ptr;
-  const std::string_view text(digits, end);
-  if (key.size() + text.size() <= kShortField) {
-    short_field(key, text);
-  } else {
-    ext(key, text);
-  }
-}
-
-void ResponseWriter::short_field(std::string_view key, std::string_view plain) {
-  Piece piece;
-  piece.put(first_ext_ ? "\"" : ",\"").put(key).put("\":\"").put(plain).put("\"");
-  out_ += piece.view();
-  first_ext_ = false;
+  assert(key.size() <= kTextBytesMax);
+  end_ = put(put_number(begin_field(room(), key), value), "\"");
 }
 
 void ResponseWriter::close_ext() {
-  if (!ext_open_) return;
-  ext_open_ = false;
-  Piece piece;
-  piece.put("},\"flag\":1,\"language\":\"CPP\",\"opaque\":").put_number(opaque_);
-  out_ += piece.view();
+  if (!std::exchange(ext_open_, false)) return;
+  end_ = put_number(put(room(), "},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), opaque_);
 }
 
 void ResponseWriter::remark(std::string_view text) {
   close_ext();
-  out_ += ",\"remark\":";
+  end_ = put(room(), ",\"remark\":");
+  if (text.size() <= kTextBytesMax && is_plain_json_text(text)) {
+    end_ = put(put(put(end_, "\""), text), "\"");
+    return;
+  }
+  flush();
   append_string(out_, cut(text, kRemarkBytesMax));
 }
 
 void ResponseWriter::finish(std::size_t body_size) {
   close_ext();
-  end_frame(out_, frame_begin_, kVersion, body_size);
+  end_ = put_header_end(room(), kVersion);
+  flush();
+  set_lengths(out_, frame_begin_, body_size);
 }
 
 void encode(const Command& command, std::string& out) {
   const std::size_t begin = out.size();
-  begin_frame(out, command.code);
+  std::array<char, 128> piece;
+  out.append(piece.data(), put_frame_begin(piece.data(), command.code));
   bool first = true;
   for (const auto& [key, value] : command.ext) {
     if (!first) out += ',';
@@ -131,16 +131,15 @@ void encode(const Command& command, std::string& out) {
     out += ':';
     append_string(out, value);
   }
-  Piece piece;
-  piece.put("},\"flag\":").put_number(command.flag);
-  piece.put(",\"language\":\"").put(language_name(command.language));
-  piece.put("\",\"opaque\":").put_number(command.opaque);
-  out += piece.view();
+  char* at = put_number(put(piece.data(), "},\"flag\":"), command.flag);
+  at = put(put(at, ",\"language\":\""), language_name(command.language));
+  out.append(piece.data(), put_number(put(at, "\",\"opaque\":"), command.opaque));
   if (command.remark) {
     out += ",\"remark\":";
     append_string(out, cut(*command.remark, kRemarkBytesMax));
   }
-  end_frame(out, begin, command.version, command.body.size());
+  out.append(piece.data(), put_header_end(piece.data(), command.version));
+  set_lengths(out, begin, command.body.size());
   out += command.body;
 }
 

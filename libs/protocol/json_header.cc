@@ -10,6 +10,7 @@
 #include <limits>
 #include <string>
 
+#include "base/bytes.h"
 #include "protocol/json_number.h"
 #include "protocol/json_scan.h"
 #include "protocol/json_unescape.h"
@@ -18,19 +19,21 @@
 namespace gantry::protocol {
 namespace {
 
+[[gnu::noinline]] std::uint64_t load_padded_mask(const char* block, const char* end) {
+  char copy[kJsonBlock] = {};
+  std::memcpy(copy, block, static_cast<std::size_t>(end - block));
+  return json_special_mask(copy);
+}
+
 // Bit i says whether block[i] is special; bits from `end` on are 0.
 [[gnu::noinline]] std::uint64_t load_mask(const char* block, const char* end,
                                           const char* readable_end) {
-  std::uint64_t mask = 0;
   const std::ptrdiff_t left = end - block;
-  if (readable_end - block >= std::ptrdiff_t{kJsonBlock}) [[likely]] {
-    mask = json_special_mask(block);
-  } else {
-    char copy[kJsonBlock] = {};
-    std::memcpy(copy, block, static_cast<std::size_t>(left));
-    mask = json_special_mask(copy);
-  }
-  return left >= std::ptrdiff_t{kJsonBlock} ? mask : mask & ((std::uint64_t{1} << left) - 1);
+  if (left >= std::ptrdiff_t{kJsonBlock}) [[likely]]
+    return json_special_mask(block);
+  const bool is_readable = readable_end - block >= std::ptrdiff_t{kJsonBlock};
+  return (is_readable ? json_special_mask(block) : load_padded_mask(block, end)) &
+         ((std::uint64_t{1} << left) - 1);
 }
 
 // Hands out the positions of special bytes in order; `end` after the last. A small value: loops
@@ -153,7 +156,7 @@ class HeaderParser {
     return parse_int(out_.opaque);
   }
   bool parse_ext_fields();
-  void add_plain_fields();
+  bool add_plain_fields();
   bool parse_ext_field();
   bool skip_value(int depth);
   bool skip_container(int depth);
@@ -351,38 +354,43 @@ bool HeaderParser::parse_ext_fields() {
     return true;
   }
   for (bool more = true; more;) {
-    add_plain_fields();
+    if (add_plain_fields()) return true;
     if (!parse_ext_field()) return false;
     if (!next_or_close('}', more)) return false;
   }
   return true;
 }
 
-// Adds fields of the form "key":"value", with plain text and another field behind, as long as they
-// come; most headers have no others but the last one and the properties.
-inline void HeaderParser::add_plain_fields() {
-  std::size_t count = ext_count_;
+// Adds fields of the form "key":"value", with plain text, as long as they come; most headers have
+// no others but the properties. Returns true if it has reached the end of the object.
+inline bool HeaderParser::add_plain_fields() {
+  const auto three_at = [](const char* at) { return load_raw<std::uint32_t>(at) & 0xFFFFFFU; };
+  constexpr std::uint32_t kColon = '"' | ':' << 8 | '"' << 16, kComma = '"' | ',' << 8 | '"' << 16;
+  if (peek() != '"') return false;
   SpecialBytes specials = specials_;
-  char* p = p_;
-  for (; count < kExtFieldsMax; ++count) {
-    const SpecialBytes before = specials;
-    char* const key = specials.pop_from(p);
+  specials.pop_from(p_);
+  const char* const limit = end_ - sizeof(std::uint32_t);
+  char* quote = p_;  // it opens the next key
+  bool is_closed = false;
+  for (std::size_t left = kExtFieldsMax - ext_count_; left > 0 && !is_closed; --left) {
     char* const key_end = specials.pop();
     specials.pop();  // the opening quote of the value, if all is plain
     char* const value_end = specials.pop();
-    const bool plain = key == p && value_end - key_end >= 3 && end_ - value_end >= 3 &&
-                       *key == '"' && std::memcmp(key_end, "\":\"", 3) == 0 &&
-                       std::memcmp(value_end, "\",\"", 3) == 0;
-    if (!plain || key_end - key - 1 > std::ptrdiff_t{kExtKeyBytesMax}) {
-      specials = before;
+    if (value_end > limit || three_at(key_end) != kColon ||
+        key_end - quote - 1 > std::ptrdiff_t{kExtKeyBytesMax}) {
       break;
     }
-    out_.ext.add({key + 1, key_end}, {key_end + 3, value_end});
-    p = value_end + 2;
+    if (three_at(value_end) != kComma) [[unlikely]] {
+      is_closed = value_end[0] == '"' && value_end[1] == '}';
+      if (!is_closed) break;
+    }
+    out_.ext.add({quote + 1, key_end}, {key_end + 3, value_end});
+    ++ext_count_;
+    quote = value_end + 2;
+    specials.pop();
   }
-  ext_count_ = count;
-  specials_ = specials;
-  p_ = p;
+  p_ = quote;
+  return is_closed;
 }
 
 bool HeaderParser::parse_ext_field() {
@@ -449,13 +457,35 @@ bool HeaderParser::parse_value_of(std::string_view key) {
 
 inline bool HeaderParser::parse_member() {
   // The members as clients write them. Comparing the text is cheaper than finding its strings.
-  if (take(R"("code":)")) return parse_int(out_.code);
-  if (take(R"("flag":)")) return parse_int(out_.flag);
-  if (take(R"("opaque":)")) return parse_opaque();
-  if (take(R"("version":)")) return parse_int(out_.version);
-  if (take(R"("serializeTypeCurrentRPC":"JSON")")) return true;
-  if (take(R"("language":)")) return parse_language();
-  if (take(R"("extFields":)")) return parse_ext_fields();
+  switch (end_ - p_ >= 2 ? p_[1] : '\0') {
+    case 'c':
+      if (take(R"("code":)")) return parse_int(out_.code);
+      break;
+    case 'e':
+      if (take(R"("extFields":)")) return parse_ext_fields();
+      break;
+    case 'f':
+      if (take(R"("flag":)")) return parse_int(out_.flag);
+      break;
+    case 'l':
+      if (take(R"("language":"JAVA")")) {
+        out_.language = Language::kJava;
+        return true;
+      }
+      if (take(R"("language":)")) return parse_language();
+      break;
+    case 'o':
+      if (take(R"("opaque":)")) return parse_opaque();
+      break;
+    case 's':
+      if (take(R"("serializeTypeCurrentRPC":"JSON")")) return true;
+      break;
+    case 'v':
+      if (take(R"("version":)")) return parse_int(out_.version);
+      break;
+    default:
+      break;
+  }
   std::string_view key;
   return parse_string(key) && expect(':', "expected ':'") && parse_value_of(key);
 }

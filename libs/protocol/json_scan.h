@@ -47,6 +47,7 @@ inline std::uint32_t json_special_mask16(__m128i bytes) {
 inline std::uint64_t json_special_mask(const char* p) {
   std::uint64_t mask = 0;
 #if defined(__SSE2__)
+#pragma GCC unroll 4
   for (unsigned i = 0; i < kJsonBlock; i += 16) {
     mask |=
         std::uint64_t{json_special_mask16(_mm_loadu_si128(reinterpret_cast<const __m128i*>(p + i)))}

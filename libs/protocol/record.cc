@@ -2,6 +2,7 @@
 #include "protocol/record.h"
 
 #include <arpa/inet.h>
+#include <fmt/compile.h>
 #include <fmt/core.h>
 
 #include <cstring>
@@ -81,9 +82,11 @@ bool is_crc_property(std::string_view text, std::uint32_t crc) {
 }  // namespace
 
 std::string RecordHost::text() const {
+  // inet_ntop() would call sprintf(), and each gRPC delivery needs such a text.
+  if (!v6) return fmt::format(FMT_COMPILE("{}.{}.{}.{}:{}"), ip[0], ip[1], ip[2], ip[3], port);
   char buffer[INET6_ADDRSTRLEN] = {};
-  inet_ntop(v6 ? AF_INET6 : AF_INET, ip.data(), buffer, sizeof buffer);
-  return v6 ? fmt::format("[{}]:{}", buffer, port) : fmt::format("{}:{}", buffer, port);
+  inet_ntop(AF_INET6, ip.data(), buffer, sizeof buffer);
+  return fmt::format("[{}]:{}", buffer, port);
 }
 
 Result<RecordHost> RecordHost::parse(std::string_view ip_text, std::int32_t port) {

@@ -13,13 +13,13 @@
 // of these.
 #pragma once
 
-#include <charconv>
 #include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "base/decimal.h"
 #include "base/result.h"
 #include "protocol/codes.h"
 #include "protocol/command.h"
@@ -32,19 +32,18 @@ class FieldReader {
 
   template <class T>
   void must(std::string_view name, T& value) {
-    const auto text = ext_.find(name);
-    if (text && !text->empty()) return read(name, *text, value);
-    note("the custom field <" + std::string(name) + "> is null");
+    const std::string_view text = ext_.get(name);
+    text.empty() ? note_missing(name) : read(name, text, value);
   }
   template <class Text>
   void given(std::string_view name, Text& value) {
     if (const auto text = ext_.find(name)) return read(name, *text, value);
-    note("the custom field <" + std::string(name) + "> is null");
+    note_missing(name);
   }
   template <class T>
   void may(std::string_view name, T& value) {
-    const auto text = ext_.find(name);
-    if (text && !text->empty()) read(name, *text, value);
+    const std::string_view text = ext_.get(name);
+    if (!text.empty()) read(name, text, value);
   }
   void flag(std::string_view name, bool& value) { may(name, value); }
   // Of the first field that is missing or not what it should be.
@@ -63,8 +62,12 @@ class FieldReader {
     read(name, text, value.emplace());
   }
   void read(std::string_view name, std::string_view text, std::integral auto& value) {
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error == std::errc{} && end == text.data() + text.size()) return;
+    if (!read_decimal(text, value)) note_no_number(name, text);
+  }
+  [[gnu::cold, gnu::noinline]] void note_missing(std::string_view name) {
+    note("the custom field <" + std::string(name) + "> is null");
+  }
+  [[gnu::cold, gnu::noinline]] void note_no_number(std::string_view name, std::string_view text) {
     note("header field <" + std::string(name) + "> is not a number: '" + std::string(text) + "'");
   }
   void note(std::string what) {

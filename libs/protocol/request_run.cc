@@ -43,11 +43,19 @@ RunBuilder::RunBuilder(std::string_view frames) : frames_(frames.substr(0, kInpu
     header_bytes_ = first->header.copy(header_.data(), header_.size());
 }
 
+void RunBuilder::attach_lone(CommandView& request, std::span<char> buffer,
+                             std::size_t prepared_bytes) {
+  RequestRun::Entry entry{};
+  entry.opaque = request.opaque;
+  entry.prepared = {sizeof entry, static_cast<std::uint32_t>(prepared_bytes)};
+  entry.bytes = entry.prepared.at + entry.prepared.size;
+  store_raw(buffer.data(), entry);
+  request.run = {buffer.data(), entry.bytes};
+}
+
 std::size_t RunBuilder::build(CommandView& first, const VaryingKeys& keys, const Prepare& prepare,
                               std::span<char> buffer, std::size_t requests_max) const {
   using Entry = RequestRun::Entry;
-  // Prepared forms must leave room for the entries, values and bodies of all requests.
-  constexpr std::size_t kReservedBytes = kInputBytesMax + kRequestsMax * sizeof(Entry);
   assert(buffer.size() >= kReservedBytes && requests_max <= kRequestsMax);
   char* const prepared_limit = buffer.data() + buffer.size() - kReservedBytes;
   char* entry = buffer.data();

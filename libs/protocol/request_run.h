@@ -67,8 +67,19 @@ class RunBuilder {
   // must be a static object. Returns the size of the run's frames.
   std::size_t build(CommandView& first, const VaryingKeys& keys, const Prepare& prepare,
                     std::span<char> buffer, std::size_t requests_max = kRequestsMax) const;
+  // True if no frame follows the first. attach_lone() then does the work of build().
+  bool is_lone() const { return header_bytes_ == 0; }
+  // Returns the part of `buffer` that can take a lone request's prepared form.
+  static std::span<char> lone_room(std::span<char> buffer) {
+    return buffer.subspan(sizeof(RequestRun::Entry), buffer.size() - kReservedBytes);
+  }
+  static void attach_lone(CommandView& request, std::span<char> buffer, std::size_t prepared_bytes);
 
  private:
+  // Prepared forms must leave room for the entries, values and bodies of all requests.
+  static constexpr std::size_t kReservedBytes =
+      kInputBytesMax + kRequestsMax * sizeof(RequestRun::Entry);
+
   std::string_view frames_;
   std::size_t header_bytes_ = 0;  // the size of the copy in header_; 0 if no request can follow
   std::array<char, kHeaderBytesMax> header_;

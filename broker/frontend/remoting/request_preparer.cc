@@ -56,6 +56,12 @@ Result<std::size_t> RequestPreparer::decode(std::span<char> frames, std::size_t 
   if (!send) return first_bytes;
   send->born_host = born_host_;
   sends_.begin(*send);
+  if (run.is_lone()) {
+    const std::span<char> buffer = run_buffer();
+    protocol::RunBuilder::attach_lone(
+        out, buffer, sends_.prepare(*send, protocol::RunBuilder::lone_room(buffer)));
+    return first_bytes;
+  }
   const auto prepare = [&](const protocol::HeaderValues& values, std::string_view& body,
                            std::span<char> room) {
     send->body = body;
