@@ -48,6 +48,8 @@ class Connection {
   // Like encode(output()), but an implementation can run `encode` on the socket's thread. It must
   // append at most `bytes_max` bytes.
   virtual void append_lazily(std::size_t /*bytes_max*/, Encode encode) { encode(output()); }
+  // False if append_lazily() always encodes at once. Appending to output() is then cheaper.
+  virtual bool can_encode_lazily() const { return false; }
   virtual void touch() = 0;
   // Bytes appended and not yet taken by the kernel.
   virtual std::size_t output_pending() const = 0;

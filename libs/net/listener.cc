@@ -67,6 +67,7 @@ Result<void> Listener::bind(const Tcp::endpoint& endpoint, int backlog) {
   acceptor_.bind(endpoint, error);
   if (error) return failed("listen on", error);
   acceptor_.listen(backlog, error);
+  if (!error) acceptor_.non_blocking(true, error);
   if (error) return failed("listen on", error);
   return {};
 }
@@ -79,7 +80,14 @@ void Listener::accept() {
 
 void Listener::on_accept(const SystemError& error) {
   if (!error) {
-    accepted_(std::exchange(next_, TcpSocket(shard_.io())));
+    // A busy loop has long iterations. With one connection in each, the backlog would overflow.
+    constexpr int kConnectionsAtOnce = 32;
+    SystemError no_more;
+    for (int left = kConnectionsAtOnce; !no_more;) {
+      accepted_(std::exchange(next_, TcpSocket(shard_.io())));
+      if (closed_ || --left == 0) break;
+      acceptor_.accept(next_, no_more);
+    }
   } else if (out_of_resources(error)) {
     static RateLimit rate(1000);
     kLog.warn(rate, "cannot accept, trying again soon address={} error=\"{}\" pause_ms={}", name_,

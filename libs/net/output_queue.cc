@@ -23,6 +23,14 @@ void OutputQueue::append(SharedBytes block) {
 }
 
 ByteStream::Moved OutputQueue::write_to(ByteStream& stream) {
+  const std::string_view text = std::string_view(text_).substr(text_sent_);
+  const auto moved = blocks_.empty() ? stream.write({&text, 1}) : write_with_blocks(stream);
+  forget(moved.bytes);
+  compact_text();
+  return moved;
+}
+
+ByteStream::Moved OutputQueue::write_with_blocks(ByteStream& stream) const {
   std::array<std::string_view, 2 * kBlocksPerWrite + 1> pieces;
   std::array<const SharedBytes*, pieces.size()> owners{};
   std::size_t count = 0;
@@ -35,10 +43,7 @@ ByteStream::Moved OutputQueue::write_to(ByteStream& stream) {
     owners[count] = &blocks_[i].bytes;
     pieces[count++] = std::string_view(*blocks_[i].bytes).substr(blocks_[i].sent);
   }
-  const auto moved = stream.write_shared({pieces.data(), count}, {owners.data(), count});
-  forget(moved.bytes);
-  compact_text();
-  return moved;
+  return stream.write_shared({pieces.data(), count}, {owners.data(), count});
 }
 
 void OutputQueue::forget(std::size_t bytes) {

@@ -32,6 +32,7 @@ class OutputQueue {
     std::size_t sent = 0;
   };
 
+  ByteStream::Moved write_with_blocks(ByteStream& stream) const;
   void forget(std::size_t bytes);
   void compact_text();
 

@@ -1,21 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/socket_stream.h"
 
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
+#include <array>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/error.hpp>
+#include <cerrno>
 #include <utility>
 #include <vector>
 
+#include "base/bytes.h"
+
 namespace gantry::net {
+namespace {
+
+// With TCP_INQ, each read tells whether another would return bytes or the end of the stream. A
+// short read alone does not prove that, because the end can arrive together with the last bytes.
+bool is_drained_after(const msghdr& message) {
+  const cmsghdr* const note = CMSG_FIRSTHDR(&message);
+  return note != nullptr && note->cmsg_level == SOL_TCP && note->cmsg_type == TCP_CM_INQ &&
+         load_raw<int>(reinterpret_cast<const char*>(CMSG_DATA(note))) == 0;
+}
+
+}  // namespace
+
+SocketStream::SocketStream(TcpSocket socket) : socket_(std::move(socket)) {
+  // If this fails, reads never count as draining, and every wait asks epoll.
+  const int on = 1;
+  ::setsockopt(socket_.native_handle(), SOL_TCP, TCP_INQ, &on, sizeof on);
+}
 
 ByteStream::Moved SocketStream::read(std::span<char> room) {
+  is_drained_ = false;
   if (wait_error_) return result(0, wait_error_);
-  SystemError error;
-  const std::size_t got =
-      socket_.read_some(boost::asio::mutable_buffer(room.data(), room.size()), error);
-  return result(got, error);
+  if (room.empty()) return {};
+  iovec piece{room.data(), room.size()};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> notes;
+  msghdr message{};
+  message.msg_iov = &piece;
+  message.msg_iovlen = 1;
+  message.msg_control = notes.data();
+  message.msg_controllen = notes.size();
+  const ssize_t got = ::recvmsg(socket_.native_handle(), &message, 0);
+  if (got == 0) return result(0, boost::asio::error::eof);
+  if (got < 0) {
+    is_drained_ = errno == EAGAIN;
+    return result(0, SystemError(errno, boost::asio::error::get_system_category()));
+  }
+  is_drained_ = is_drained_after(message);
+  return {.bytes = static_cast<std::size_t>(got)};
+}
+
+void SocketStream::when_readable(Ready ready) {
+  if (std::exchange(is_drained_, false)) return socket_.when_more_arrives(std::move(ready));
+  wait(TcpSocket::wait_read, std::move(ready));
 }
 
 ByteStream::Moved SocketStream::write(std::span<const std::string_view> pieces) {

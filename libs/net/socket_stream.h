@@ -6,6 +6,7 @@
 #include <string>
 
 #include "net/byte_stream.h"
+#include "net/edge_wait.h"
 #include "net/socket.h"
 #include "runtime/shard.h"
 
@@ -14,11 +15,11 @@ namespace gantry::net {
 class SocketStream final : public ByteStream {
  public:
   // The socket does not block.
-  explicit SocketStream(TcpSocket socket) : socket_(std::move(socket)) {}
+  explicit SocketStream(TcpSocket socket);
 
   Moved read(std::span<char> room) override;
   Moved write(std::span<const std::string_view> pieces) override;
-  void when_readable(Ready ready) override { wait(TcpSocket::wait_read, std::move(ready)); }
+  void when_readable(Ready ready) override;
   void when_writable(Ready ready) override { wait(TcpSocket::wait_write, std::move(ready)); }
   void close() override;
   void abandon() override;
@@ -27,8 +28,9 @@ class SocketStream final : public ByteStream {
   void wait(TcpSocket::wait_type what, Ready ready);
   Moved result(std::size_t bytes, const SystemError& error);
 
-  TcpSocket socket_;
-  SystemError wait_error_;  // then a read or write would not tell
+  EdgeWaitSocket socket_;
+  bool is_drained_ = false;  // the last read has left neither bytes nor the end of the stream
+  SystemError wait_error_;   // then a read or write would not tell
   std::string failure_;
 };
 

@@ -160,7 +160,7 @@ void TcpConnection::handle_commands(void (CommandInput::*from)(CommandSink&, Rea
   if (!reading()) return;
   const auto keep = set_->shared_from_this();
   input_moved_ = Time::clock::now();  // a handler may make the budget look for stuck connections
-  iteration_end_ = keep->iteration_budget().begin();
+  iteration_end_ = keep->iteration_budget().begin(input_moved_);
   cheap_commands_ = 0;
   iteration_output_ = output_pending() + (write_waiting_ ? kResponseBytesPerIterationIfFull
                                                          : kResponseBytesPerIteration);

@@ -40,6 +40,7 @@ class TcpConnection final : public Connection,
   std::string& output() override { return output_.text(); }
   void append_shared(const SharedBytes& block) override { output_.append(block); }
   void append_lazily(std::size_t bytes_max, Encode encode) override;
+  bool can_encode_lazily() const override { return stream_->lazy_capacity() > 0; }
   void touch() override;
   std::size_t output_pending() const override { return output_.pending(); }
   void send(const protocol::Command& command) override;

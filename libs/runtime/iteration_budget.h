@@ -16,8 +16,8 @@ class IterationBudget {
   explicit IterationBudget(Clock::duration for_each) : for_each_(for_each) {}
 
   // Starts timing one connection, and returns its deadline.
-  Clock::time_point begin() {
-    began_ = Clock::now();
+  Clock::time_point begin(Clock::time_point now = Clock::now()) {
+    began_ = now;
     LongestIteration::of_this_thread().begin_requests(began_);
     return began_ + (spent_ < kForAll ? for_each_ : kMoment);
   }

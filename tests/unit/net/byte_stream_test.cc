@@ -99,6 +99,22 @@ TEST(ByteStream, AWriterThatIsAlwaysBehindGetsEverythingThrough) {
   sending.join();
 }
 
+// The socket then has one edge for both.
+TEST(ByteStream, AnEndThatArrivesWithTheLastBytesIsNoticed) {
+  TestServer server;
+  RawPeer peer(server.port());
+  peer.send(request(10, 1, "first"));
+  EXPECT_EQ(peer.receive().body, "first");
+  server.run([&] {
+    // A response would provoke a reset, which is another edge.
+    server.handler.on_request_do = [](Connection&, protocol::CommandView&) {};
+    peer.send(request(10, 2, "last words"));
+    peer.close();
+  });
+  EXPECT_TRUE(server.handler.requests.wait_for(2));
+  EXPECT_TRUE(server.handler.closed.wait_for(1));
+}
+
 TEST(ByteStream, TheEndOfTheConnectionPassesThroughALayer) {
   TestServer server(with<Hoarder>());
   RawPeer peer(server.port());
