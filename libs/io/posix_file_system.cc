@@ -70,8 +70,8 @@ class PosixFile final : public File {
   }
 
   Result<void> write_at(std::int64_t offset, std::span<const Slice> slices) override {
-    std::vector<iovec> vectors;
-    vectors.reserve(slices.size());
+    thread_local std::vector<iovec> vectors;
+    vectors.clear();
     for (const Slice& s : slices) vectors.push_back({const_cast<void*>(s.data), s.size});
     std::size_t first = 0;
     while (first < vectors.size()) {

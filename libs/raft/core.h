@@ -359,6 +359,7 @@ class Core {
 
   std::uint64_t random_;
   Output output_;
+  mutable std::vector<LogPosition> reached_;  // scratch space of quorum_reached()
 
   // The values that check_invariants() last saw, so that it can detect an illegal change.
   struct Checked {

@@ -217,7 +217,8 @@ void Core::on_snapshot_answer(const Message& message) {
 
 // The highest position that a quorum has written or made durable, depending on `mode`.
 LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) const {
-  std::vector<LogPosition> positions;
+  std::vector<LogPosition>& positions = reached_;
+  positions.clear();
   for (const Member& member : membership.members) {
     if (!member.voter) continue;
     if (member.id == options_.self) {
@@ -232,7 +233,7 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
                                                        : it->second.written());
     }
   }
-  return quorum_position(std::move(positions), membership.quorum());
+  return quorum_position(positions, membership.quorum());
 }
 
 // Returns the highest position that can be committed.
@@ -244,9 +245,10 @@ LogPosition Core::quorum_reached(CommitMode mode, const Membership& membership) 
 // - durable on a quorum of the new voters.
 LogPosition Core::committable() const {
   const Membership& newest = memberships_.current();
-  if (mode_ == CommitMode::kDurable) return quorum_reached(mode_, newest);
-  const LogPosition durable = quorum_reached(CommitMode::kDurable, newest);
   const auto& all = memberships_.all();
+  if (mode_ == CommitMode::kDurable || all.back().end <= commit_)
+    return quorum_reached(mode_, newest);
+  const LogPosition durable = quorum_reached(CommitMode::kDurable, newest);
   // Find the newest membership record that can commit. All earlier records commit with it.
   for (std::size_t i = all.size(); i-- > 0;) {
     const Membership& voters = all[i].membership;
@@ -258,7 +260,7 @@ LogPosition Core::committable() const {
 }
 
 void Core::advance_commit() {
-  if (role_ != Role::kLeader || term_pending_) return;
+  if (role_ != Role::kLeader || term_pending_ || commit_ == end_) return;
   LogPosition position = committable();
   // Only records of the current term commit by counting replicas. Records of earlier terms commit
   // along with them (Raft paper, 5.4.2).

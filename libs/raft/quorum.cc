@@ -6,7 +6,7 @@
 
 namespace gantry::raft {
 
-LogPosition quorum_position(std::vector<LogPosition> positions, std::size_t quorum) {
+LogPosition quorum_position(std::span<LogPosition> positions, std::size_t quorum) {
   if (quorum == 0 || positions.size() < quorum) return LogPosition(0);
   std::ranges::sort(positions, std::greater<>());
   return positions[quorum - 1];

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,9 @@
 
 namespace gantry::raft {
 
-// The largest position that at least `quorum` of `positions` have reached; 0 without one.
-LogPosition quorum_position(std::vector<LogPosition> positions, std::size_t quorum);
+// The largest position that at least `quorum` of `positions` have reached; 0 without one. Sorts
+// `positions`.
+LogPosition quorum_position(std::span<LogPosition> positions, std::size_t quorum);
 
 struct Ballot {
   bool granted = false;

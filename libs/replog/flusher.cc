@@ -32,6 +32,8 @@ Result<void> SyncHandles::sync(const std::vector<std::shared_ptr<io::File>>& fil
 Flusher::Flusher(runtime::Loop& loop, Clock& clock, Fatal fatal)
     : loop_(loop), clock_(clock), fatal_(std::move(fatal)) {
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    lanes_[i].flusher = this;
+    lanes_[i].owner = lifetime_.watch();
     lanes_[i].worker = loop_.make_worker("flusher-" + std::to_string(i));
   }
 }
@@ -51,14 +53,17 @@ void Flusher::start(Files files, Done done) {
   const auto lane = std::ranges::find_if(lanes_, [](const Lane& each) { return !each.busy; });
   lane->busy = true;
   lane->since_us = last_start_us_ = clock_.steady_us();
-  lane->worker->post([this, &lane = *lane, owner = lifetime_.watch(), handles = lane->handles,
-                      files = std::move(files), done = std::move(done)]() mutable {
-    const std::int64_t began_us = clock_.steady_us();
-    if (const auto synced = handles->sync(files); !synced) fatal_(synced.error());
-    files.clear();
-    loop_.post(owner.guard([this, &lane, us = clock_.steady_us() - began_us,
-                            done = std::move(done)]() mutable { finished(lane, us, done); }));
-  });
+  lane->files = std::move(files);
+  lane->done = std::move(done);
+  lane->worker->post([this, &lane = *lane] { sync(lane); });
+}
+
+void Flusher::sync(Lane& lane) {
+  const std::int64_t began_us = clock_.steady_us();
+  if (const auto synced = lane.handles->sync(lane.files); !synced) fatal_(synced.error());
+  lane.files.clear();
+  lane.took_us = clock_.steady_us() - began_us;
+  loop_.post(lane.owner->guard([&lane] { lane.flusher->finished(lane); }));
 }
 
 void Flusher::release(const Files& deleted, const std::function<void(Files)>& closed) {
@@ -72,7 +77,9 @@ void Flusher::release(const Files& deleted, const std::function<void(Files)>& cl
   }
 }
 
-void Flusher::finished(Lane& lane, std::int64_t us, Done& done) {
+void Flusher::finished(Lane& lane) {
+  const std::int64_t us = lane.took_us;
+  Done done = std::move(lane.done);
   lane.busy = false;
   mean_us_ = mean_us_ == 0 ? us : (7 * mean_us_ + us) / 8;
   done(us);

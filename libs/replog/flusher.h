@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -63,12 +64,19 @@ class Flusher {
  private:
   struct Lane {
     std::shared_ptr<SyncHandles> handles = std::make_shared<SyncHandles>();  // its thread only
+    // The running sync. Keeping it here saves its tasks an allocation.
+    Files files;
+    Done done;
+    std::int64_t took_us = 0;
+    Flusher* flusher = nullptr;
+    std::optional<Lifetime::Watch> owner;
     bool busy = false;
     std::int64_t since_us = 0;
     std::unique_ptr<runtime::TaskRunner> worker;
   };
 
-  void finished(Lane& lane, std::int64_t us, Done& done);
+  void sync(Lane& lane);
+  void finished(Lane& lane);
 
   runtime::Loop& loop_;
   Clock& clock_;

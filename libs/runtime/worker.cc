@@ -14,17 +14,23 @@ constexpr Logger kLog("runtime");
 }
 
 Worker::Worker(std::string name) : name_(std::move(name)) {
+  sem_init(&wake_, 0, 0);
   const std::lock_guard lock(mutex_);
   has_thread();
 }
 
 Worker::~Worker() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_one();
+  std::unique_lock lock(mutex_);
+  stopping_ = true;
+  wake(lock);
   if (thread_.joinable()) thread_.join();
+  sem_destroy(&wake_);
+}
+
+void Worker::wake(std::unique_lock<std::mutex>& lock) {
+  const bool was_asleep = std::exchange(is_asleep_, false);
+  lock.unlock();
+  if (was_asleep) sem_post(&wake_);
 }
 
 bool Worker::has_thread() {
@@ -45,10 +51,10 @@ bool Worker::has_thread() {
 
 void Worker::post(Task task) {
   {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     tasks_.push_back(std::move(task));
     if (!has_thread() && std::exchange(borrowed_, true)) return;  // it comes behind the others
-    if (!borrowed_) return wake_.notify_one();
+    if (!borrowed_) return wake(lock);
   }
   run_here();
 }
@@ -73,7 +79,12 @@ void Worker::run() {
     Task task;
     {
       std::unique_lock lock(mutex_);
-      wake_.wait(lock, [this] { return stopping_ || !tasks_.empty(); });
+      while (tasks_.empty() && !stopping_) {
+        is_asleep_ = true;
+        lock.unlock();
+        while (sem_wait(&wake_) != 0) continue;  // a signal has interrupted it
+        lock.lock();
+      }
       if (tasks_.empty()) return;
       task = std::move(tasks_.front());
       tasks_.pop_front();

@@ -4,7 +4,8 @@
 // next task tries to create the thread again.
 #pragma once
 
-#include <condition_variable>
+#include <semaphore.h>
+
 #include <deque>
 #include <mutex>
 #include <string>
@@ -25,12 +26,15 @@ class Worker final : public TaskRunner {
 
  private:
   bool has_thread();  // makes it if need be; mutex_ is held
+  void wake(std::unique_lock<std::mutex>& lock);
   void run();
   void run_here();
 
   const std::string name_;
   std::mutex mutex_;
-  std::condition_variable wake_;
+  // A condition variable would wake the thread only to let it wait for mutex_.
+  sem_t wake_{};
+  bool is_asleep_ = false;  // the thread needs a post of wake_
   std::deque<Task> tasks_;
   bool stopping_ = false;
   bool borrowed_ = false;  // somebody who posted a task is doing what is queued

@@ -19,16 +19,20 @@ constexpr Ballot kNo{false, false};
 constexpr Ballot kYesRecovering{true, true};
 constexpr Ballot kNoRecovering{false, true};
 
+LogPosition reached(std::vector<LogPosition> positions, std::size_t quorum) {
+  return quorum_position(positions, quorum);
+}
+
 TEST(QuorumPosition, IsWhatAMajorityHasReached) {
-  EXPECT_EQ(quorum_position({at(10), at(30), at(20)}, 2), at(20));
-  EXPECT_EQ(quorum_position({at(10), at(30), at(20), at(40)}, 3), at(20));
-  EXPECT_EQ(quorum_position({at(7)}, 1), at(7));
+  EXPECT_EQ(reached({at(10), at(30), at(20)}, 2), at(20));
+  EXPECT_EQ(reached({at(10), at(30), at(20), at(40)}, 3), at(20));
+  EXPECT_EQ(reached({at(7)}, 1), at(7));
 }
 
 TEST(QuorumPosition, IsNothingWithoutAMajority) {
-  EXPECT_EQ(quorum_position({}, 1), at(0));
-  EXPECT_EQ(quorum_position({at(10)}, 2), at(0));
-  EXPECT_EQ(quorum_position({at(10)}, 0), at(0));
+  EXPECT_EQ(reached({}, 1), at(0));
+  EXPECT_EQ(reached({at(10)}, 2), at(0));
+  EXPECT_EQ(reached({at(10)}, 0), at(0));
 }
 
 TEST(CountVotes, AMajorityWins) {
