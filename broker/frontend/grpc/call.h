@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "broker/control/admin/handler_context.h"
@@ -91,8 +92,8 @@ class Call {
   std::string order;
   // A handler can run several times. This flag keeps it from registering the call in Leases twice.
   bool is_watched = false;
-  // The result of messages_in() for the response, if a socket thread has computed it.
-  std::unique_ptr<StringMap<std::string>> received;
+  // The response's receipt handles and message ids, if this broker has encoded it.
+  std::optional<StringMap<std::string>> received;
   bool is_abandoned = false;  // the forwarding broker has cancelled the call
   // The `text` field of an error response. For ChangeInvisibleDuration, it must be the current
   // receipt handle: clients take this field as their new handle, even on an error.

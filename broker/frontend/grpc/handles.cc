@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/frontend/grpc/handles.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
+#include <fmt/format.h>
 
-#include <charconv>
-
+#include "base/decimal.h"
 #include "protocol/lite.h"
 #include "state/name_rules.h"
 #include "state/topic_rules.h"
@@ -21,9 +21,7 @@ std::string_view take_word(std::string_view& text) {
 
 template <class Number>
 bool take(std::string_view& text, Number& number) {
-  const std::string_view word = take_word(text);
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-  return error == std::errc() && end == word.data() + word.size() && number >= 0;
+  return read_decimal(take_word(text), number) && number >= 0;
 }
 
 }  // namespace
@@ -37,10 +35,13 @@ state::QueueKey Receipt::queue(const std::string& group, const std::string& aske
 }
 
 std::string Receipt::text() const {
-  return fmt::format("{} {} {} {} {} {} {} {}",
-                     expires_ms == 0 ? "r1" : fmt::format("r2 {}", expires_ms),
-                     static_cast<int>(topic), queue_id, delivery.offset.v, delivery.popped_ms,
-                     position.v, lite, set);
+  fmt::memory_buffer text;
+  fmt::appender out(text);
+  out = expires_ms == 0 ? fmt::format_to(out, FMT_COMPILE("r1"))
+                        : fmt::format_to(out, FMT_COMPILE("r2 {}"), expires_ms);
+  fmt::format_to(out, FMT_COMPILE(" {} {} {} {} {} {} {}"), static_cast<int>(topic), queue_id,
+                 delivery.offset.v, delivery.popped_ms, position.v, lite, set);
+  return fmt::to_string(text);
 }
 
 std::optional<Receipt> Receipt::parse(std::string_view text) {

@@ -36,18 +36,22 @@ std::string consumer_of(const Caller& caller, const std::string& group) {
   return group + ' ' + caller.key();
 }
 
-}  // namespace
-
+// For a response that another broker has encoded.
 StringMap<std::string> messages_in(std::string_view frames) {
-  constexpr std::size_t kIdBytesMax = 128;
   StringMap<std::string> messages;
   wire::ReceiveResponse response;
   while (const auto frame = grpc_server::take_frame(frames)) {
-    if (!parse(*frame, response) || !response.has_message()) continue;
-    const wire::SystemProperties& system = response.message().system();
-    messages.emplace(system.receipt(), system.message_id().substr(0, kIdBytesMax));
+    if (parse(*frame, response) && response.has_message())
+      note_receipt(messages, response.message().system());
   }
   return messages;
+}
+
+}  // namespace
+
+void note_receipt(StringMap<std::string>& messages, const wire::SystemProperties& message) {
+  constexpr std::size_t kIdBytesMax = 128;
+  messages.emplace(message.receipt(), message.message_id().substr(0, kIdBytesMax));
 }
 
 Leases::Leases(Service& service)
@@ -59,22 +63,23 @@ void Leases::watch(Call& call, const wire::ReceiveRequest& request) {
   const std::string &group = request.group().name(), &topic = request.queue().topic().name();
   // A push consumer polls a queue again only after reading the previous response. So this poll is
   // evidence that the client was alive to receive the queue's earlier batches.
-  confirm_if(call, [&, queue = queue_of(request)](const Batch& batch) {
+  std::string queue = queue_of(request);
+  confirm_if(call, [&](const Batch& batch) {
     return batch.queue == queue && batch.topic == topic && batch.group == group;
   });
-  call.on_answer =
-      lifetime_.guard([this, send = std::move(call.on_answer), group, topic,
-                       queue = queue_of(request), renews = request.auto_renew()](
-                          Call& answered, wire::Code status, std::string frames) mutable {
+  call.on_answer = lifetime_.guard(
+      [this, send = std::move(call.on_answer), group = std::string(group),
+       topic = std::string(topic), queue = std::move(queue), renews = request.auto_renew()](
+          Call& answered, wire::Code status, std::string frames) mutable {
         // Do not track the messages of a forwarded call (one without a stream). The forwarding
         // broker renews their invisible time.
         if (status == wire::OK && (answered.stream != nullptr || answered.is_cancelled())) {
           const std::int64_t now_us = service_.context.clock.steady_us();
           const auto batch = std::make_shared<Batch>(Batch{
               .caller = answered.caller,
-              .group = group,
-              .topic = topic,
-              .queue = queue,
+              .group = std::move(group),
+              .topic = std::move(topic),
+              .queue = std::move(queue),
               .began_us = now_us,
               .renewed_us = now_us,
               .held_us = now_us,

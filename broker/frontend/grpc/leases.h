@@ -26,8 +26,8 @@ namespace gantry::broker::grpc {
 
 class Service;
 
-// Maps the receipt handles in a ReceiveMessage response to their message ids. Any thread.
-StringMap<std::string> messages_in(std::string_view frames);
+// Adds the message to a map from receipt handles to message ids. Any thread.
+void note_receipt(StringMap<std::string>& messages, const wire::SystemProperties& message);
 
 class Leases {
  public:

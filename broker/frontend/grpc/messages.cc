@@ -7,9 +7,11 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <memory>
 #include <unordered_set>
 
 #include "base/ascii.h"
+#include "base/string_hash.h"
 #include "broker/frontend/auth/request_needs.h"
 #include "protocol/compression.h"
 #include "protocol/group_topics.h"
@@ -35,40 +37,41 @@ constexpr std::size_t kUnpackedBytesMax = 12U << 20;
 // properties of a transaction are not among them.
 bool is_system_property(std::string_view name) {
   using namespace property;
-  static const std::unordered_set<std::string_view> kNames = {kKeys,
-                                                              kTags,
-                                                              kWait,
-                                                              kDelay,
-                                                              kUniqKey,
-                                                              kRetryTopic,
-                                                              kRealTopic,
-                                                              kRealQueueId,
-                                                              kOriginMessageId,
-                                                              kMsgRegion,
-                                                              kTraceOn,
-                                                              kCluster,
-                                                              kTranMsg,
-                                                              kProducerGroup,
-                                                              kPopCk,
-                                                              kTimerDelaySec,
-                                                              kTimerDelayMs,
-                                                              kTimerDeliverMs,
-                                                              kTimerOutMs,
-                                                              kTimerEnqueueMs,
-                                                              kTimerDequeueMs,
-                                                              kTimerRecalledKey,
-                                                              kLiteTopic,
-                                                              kLiteQueue,
-                                                              kLiteOffset,
-                                                              kPriority,
-                                                              kBornHost,
-                                                              kBornTimestamp,
-                                                              kDigest,
-                                                              protocol::kCrcPropertyName,
-                                                              "RECONSUME_TIME",
-                                                              "MAX_RECONSUME_TIMES",
-                                                              "TIMER_ROLL_TIMES",
-                                                              "1ST_POP_TIME"};
+  static const std::unordered_set<std::string_view, StringHash, StringEqual> kNames = {
+      kKeys,
+      kTags,
+      kWait,
+      kDelay,
+      kUniqKey,
+      kRetryTopic,
+      kRealTopic,
+      kRealQueueId,
+      kOriginMessageId,
+      kMsgRegion,
+      kTraceOn,
+      kCluster,
+      kTranMsg,
+      kProducerGroup,
+      kPopCk,
+      kTimerDelaySec,
+      kTimerDelayMs,
+      kTimerDeliverMs,
+      kTimerOutMs,
+      kTimerEnqueueMs,
+      kTimerDequeueMs,
+      kTimerRecalledKey,
+      kLiteTopic,
+      kLiteQueue,
+      kLiteOffset,
+      kPriority,
+      kBornHost,
+      kBornTimestamp,
+      kDigest,
+      protocol::kCrcPropertyName,
+      "RECONSUME_TIME",
+      "MAX_RECONSUME_TIMES",
+      "TIMER_ROLL_TIMES",
+      "1ST_POP_TIME"};
   return kNames.contains(name) || name.starts_with("__GANTRY");
 }
 
@@ -188,12 +191,19 @@ void fill_system(wire::SystemProperties& system, std::string_view name, std::str
 // Returns the MD5 in uppercase hex, the only digest format that all clients interpret alike.
 std::string md5_of(std::string_view bytes) {
   static EVP_MD* const kMd5 = EVP_MD_fetch(nullptr, "MD5", "-fips");
+  thread_local const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(
+      EVP_MD_CTX_new(), &EVP_MD_CTX_free);
   std::array<unsigned char, 16> digest{};
-  EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, kMd5, nullptr);
+  if (EVP_DigestInit_ex2(context.get(), kMd5, nullptr) == 1) {
+    EVP_DigestUpdate(context.get(), bytes.data(), bytes.size());
+    EVP_DigestFinal_ex(context.get(), digest.data(), nullptr);
+  }
   constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string text;
-  text.reserve(2 * digest.size());
-  for (const unsigned char byte : digest) text.append({kDigits[byte >> 4U], kDigits[byte & 15U]});
+  std::string text(2 * digest.size(), '0');
+  for (std::size_t i = 0; i < digest.size(); ++i) {
+    text[2 * i] = kDigits[digest[i] >> 4U];
+    text[2 * i + 1] = kDigits[digest[i] & 15U];
+  }
   return text;
 }
 

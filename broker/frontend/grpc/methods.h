@@ -12,7 +12,7 @@ namespace gantry::broker::grpc {
 
 class Service;
 
-// Holds a parsed request. A usual one needs no further memory.
+// Holds a parsed request or a response. A usual one needs no further memory.
 class RequestArena {
  public:
   RequestArena() : arena_(block_.data(), block_.size()) {}

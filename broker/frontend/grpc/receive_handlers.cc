@@ -92,7 +92,7 @@ struct Received {
   std::vector<std::pair<Receipt, protocol::RecordView>>
       messages{};  // the views point into `records`
   std::string frames{};
-  std::unique_ptr<StringMap<std::string>> receipts{};
+  StringMap<std::string> receipts{};
   std::vector<std::string> surplus{};  // the receipts of messages that do not fit into the response
 };
 
@@ -119,13 +119,16 @@ void select_messages(HandlerContext& context, PopBatch& batch, Received& deliver
   }
 }
 
-// Fills `frames` and `surplus`. Any thread.
+// Fills `frames`, `receipts` and `surplus`. Any thread.
 void encode(Received& delivery) {
-  wire::ReceiveResponse envelope;
+  constexpr std::size_t kUsualFieldBytes = 512;
+  delivery.frames.reserve(delivery.records.size() + kUsualFieldBytes);
+  RequestArena memory;
+  google::protobuf::Arena& arena = memory.get();
+  auto& envelope = *google::protobuf::Arena::CreateMessage<wire::ReceiveResponse>(&arena);
   set_ok(*envelope.mutable_status());
   append_frame(delivery.frames, envelope);
   bool is_full = false;
-  google::protobuf::Arena arena;
   for (const auto& [receipt, record] : delivery.messages) {
     if (is_full) {
       delivery.surplus.push_back(receipt.text());
@@ -141,6 +144,7 @@ void encode(Received& delivery) {
     system.set_receipt(receipt.text());
     set(*system.mutable_invisible(), delivery.asked.invisible_ms);
     append_frame(delivery.frames, response);
+    note_receipt(delivery.receipts, system);
     // An encoding other than IDENTITY means that decompression failed. Such failures can be slow
     // and block the event loop, so end the response after the first.
     is_full = delivery.frames.size() > kAnswerBytes || system.encoding() != wire::IDENTITY;
@@ -165,14 +169,7 @@ void deliver(Service& service, const CallPtr& call, const std::shared_ptr<Receiv
   runtime::WorkPool* const pool = service.context.pool;
   if (++service.encoding_jobs <= kJobsMax && pool != nullptr &&
       delivery->records.size() >= kPooledBytesMin) {
-    return pool->run(
-        [delivery, is_direct = call->stream != nullptr] {
-          encode(*delivery);
-          if (is_direct)
-            delivery->receipts =
-                std::make_unique<StringMap<std::string>>(messages_in(delivery->frames));
-        },
-        service.guard(respond));
+    return pool->run([delivery] { encode(*delivery); }, service.guard(respond));
   }
   encode(*delivery);
   respond();
@@ -184,8 +181,10 @@ void answer(Service& service, const CallPtr& call, Asked asked, const PopRespons
   }
   if (popped.code != ResponseCode::kSuccess)
     return service.fail(call, {popped.code, Cause::kUnavailable, popped.remark});
-  if (auto data = protocol::build_subscription(asked.topic, asked.expression, {}))
-    asked.tags = std::move(data->tags_set);
+  if (!matches_everything(asked.expression)) {
+    if (auto data = protocol::build_subscription(asked.topic, asked.expression, {}))
+      asked.tags = std::move(data->tags_set);
+  }
   const auto delivery = std::make_shared<Received>(
       Received{std::move(asked), popped.batch->queues.front().of.group,
                std::move(popped.batch->records), service.context.clock.wall_ms()});
@@ -272,18 +271,19 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   asked.receipts_expire = !request.auto_renew() && context.storage.proposals().feature_level() >=
                                                        state::kExpiringReceiptsLevel;
   if (filter.type() != wire::SQL) asked.expression = filter.expression();
-  auto take = service.guard([&service, call, asked = std::move(asked)](const PopResponse& popped) {
-    answer(service, call, asked, popped);
-  });
+  auto take =
+      service.guard([&service, call, asked = std::move(asked)](const PopResponse& popped) mutable {
+        answer(service, call, std::move(asked), popped);
+      });
   MessageCheck may_read;
-  const AccessControl::Client client{
+  AccessControl::Client client{
       std::string(access::CallSignature::parse(call->caller.authorization).user),
       call->caller.address.host};
   if (service.access.checks_messages_of(topic))
     may_read = service.access.message_check(client, topic, access::kSub);
   may_read = with_topic_permissions(context, topic, wanted.group, std::move(may_read));
   wanted.may_read = may_read;
-  auto has_access = service.access.revocation_check(client, topic, wanted.group);
+  auto has_access = service.access.revocation_check(std::move(client), topic, wanted.group);
   wanted.user = service.quota_user(call->caller);
   if (context.messaging.deliveries.is_active())
     wanted.consumer = call->caller.address.text() + ' ' + call->caller.client_id;

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "grpc_server/grpc_frames.h"
+#include "protocol/json_escape.h"
 #include "protocol/light_queue.h"
 #include "protocol/utf8.h"
 
@@ -149,6 +150,7 @@ std::expected<void, Problem> check_invisible(std::int64_t ms, std::int64_t ms_mi
 
 std::string as_utf8(std::string_view text) {
   std::string out(text);
+  if (protocol::is_plain_json_text(text)) return out;  // ASCII, checked many bytes at a time
   for (char *at = out.data(), *const end = at + out.size(); at != end;) {
     const std::size_t size = protocol::utf8_sequence_size(at, end);
     if (size == 0) *at = '?';
