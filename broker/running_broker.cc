@@ -288,6 +288,7 @@ Result<std::uint16_t> BrokerParts::listen() {
 
 config::BrokerConfig BrokerParts::swap_config(config::BrokerConfig next) {
   std::swap(dependencies_.config, next);
+  lifecycle_.config_changed();
   peers_.announce_tier_settings();
   messaging_.tiering.settings().replicate();
   return next;

@@ -90,11 +90,11 @@ class BacklogScheduler {
 
 template <class Held>
 void BacklogScheduler<Held>::add(Held held) {
-  const SessionId session = held.request.session;
-  memory::Pool::Claim claim = pool_.claim(held.memory());
+  const SessionId session = held->request.session;
+  memory::Pool::Claim claim = pool_.claim(held->memory());
   if (has(session) && (!claim || lines_.at(session).waiting.size() >= kPerSessionMax)) {
     run_oldest(session);
-    if (!claim) claim = pool_.claim(held.memory());
+    if (!claim) claim = pool_.claim(held->memory());
   }
   if (!claim) return run_(std::move(held));
   Line& line = lines_[session];

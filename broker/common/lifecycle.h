@@ -56,6 +56,8 @@ class Lifecycle final : private storage::RoleObserver {
   void stopping();
   void stopped();
   void session_ended(SessionId session);
+  void config_changed() { ++config_version_; }
+  std::uint64_t config_version() const { return config_version_; }
 
  private:
   friend class LifecycleListener;
@@ -64,6 +66,7 @@ class Lifecycle final : private storage::RoleObserver {
   void on_raft_changed() override;
 
   storage::StoreView& storage_;
+  std::uint64_t config_version_ = 0;
   std::array<std::vector<LifecycleListener*>, static_cast<std::size_t>(Stage::kFrontend) + 1>
       stages_;
 };

@@ -16,8 +16,14 @@ inline std::size_t member_buffer_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::max<std::int64_t>(memory_bytes / 8, 96 << 20));
 }
 
+// Long-polling pulls get this budget, and pops get the same amount again. Each takes about 1 KiB.
 inline std::size_t held_pull_bytes(std::int64_t memory_bytes) {
-  return static_cast<std::size_t>(memory_bytes / 16);
+  return static_cast<std::size_t>(memory_bytes / 10);
+}
+
+// Limits the places of consumers that have no request in progress, for pulls and for pops each.
+inline std::size_t idle_place_bytes(std::int64_t memory_bytes) {
+  return static_cast<std::size_t>(memory_bytes / 256);
 }
 
 // Limits the requests that wait for the disk, for response buffers or for a read quota. Each kind

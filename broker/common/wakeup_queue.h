@@ -4,12 +4,10 @@
 // only a limited batch, to keep the loop responsive. Log shard only.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <iterator>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -19,12 +17,13 @@
 
 namespace gantry::broker {
 
+// `Held` points to a request's place.
 template <class Held>
 class WakeupQueue final : private runtime::IterationHook {
  public:
   static constexpr std::size_t kPerIteration = 500;
   // The time limit for running woken requests per loop iteration. Large responses are slow.
-  static constexpr std::int64_t kIterationUs = 5000;
+  static constexpr std::int64_t kIterationUs = 1000;
   // Callers must start no new long polls while this many woken requests are queued.
   static constexpr std::size_t kBackpressureThreshold = 50 * kPerIteration;
 
@@ -38,13 +37,16 @@ class WakeupQueue final : private runtime::IterationHook {
     if (!added_.empty()) loop_.schedule(*this);
   }
   void run() {
-    std::ranges::move(std::exchange(added_, {}), std::back_inserter(due_));
-    const std::int64_t end_us = clock_.steady_us() + kIterationUs;
-    for (std::size_t i = 0; i < kPerIteration && !due_.empty(); ++i) {
+    for (Held& held : added_) due_.push_back(std::move(held));
+    added_.clear();
+    std::int64_t now_us = clock_.steady_us();
+    const std::int64_t end_us = now_us + kIterationUs;
+    for (std::size_t i = 0; i < kPerIteration && !due_.empty() && now_us < end_us; ++i) {
       Held held = std::move(due_.front());
       due_.pop_front();
+      held->arrived_us = now_us;
       run_(std::move(held));
-      if (clock_.steady_us() >= end_us) break;
+      if (!due_.empty()) now_us = clock_.steady_us();
     }
     if (due_.empty()) return;
     timer_ = loop_.after(std::chrono::milliseconds(0), [this] { run(); });

@@ -44,4 +44,9 @@ struct MessagingContext {
   runtime::WorkPool* pool = nullptr;  // null if the broker has no socket threads
 };
 
+// Grows whenever a name might resolve to something else. It is never 0.
+inline std::uint64_t resolution_version(const MessagingContext& context) {
+  return context.storage.tables_version() + context.lifecycle.config_version();
+}
+
 }  // namespace gantry::broker

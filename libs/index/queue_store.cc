@@ -189,6 +189,7 @@ bool QueueStore::gather_bounds(WorkBudget& budget) {
 }
 
 void QueueStore::forget() {
+  ++version_;
   last_found_.forget();
   by_name_.clear();
   topics_.clear();
@@ -247,6 +248,7 @@ ConsumeQueue& QueueStore::get(std::string_view topic, std::int32_t queue_id) {
 ConsumeQueue& QueueStore::make(TopicQueues& topic_queues, std::string_view topic,
                                std::int32_t queue_id) {
   const auto index = static_cast<std::size_t>(queue_id);
+  ++version_;
   if (topic_queues.by_id.size() <= index) {
     place_count_ += index + 1 - topic_queues.by_id.size();
     topic_queues.by_id.resize(index + 1);
@@ -517,6 +519,7 @@ Result<void> QueueStore::remove_queue(TopicQueues& topic_queues, std::string_vie
   for (auto* list : {&dirty_, &unsynced_, &to_write_, &to_sync_}) std::erase(*list, queue.get());
   if (bounds_walk_) bounds_walk_->is_void = true;
   --queue_count_;
+  ++version_;
   const std::unique_ptr<ConsumeQueue> removed = std::move(queue);
   if (removed->next() > removed->max()) {
     make(topic_queues, topic, queue_id).begin_at(removed->next());

@@ -51,6 +51,8 @@ class QueueStore {
   const ConsumeQueue* find(std::string_view topic, std::int32_t queue_id) const {
     return const_cast<QueueStore*>(this)->find(topic, queue_id);
   }
+  // Grows whenever a queue is made or destroyed. Until then, the results of find() stay valid.
+  std::uint64_t version() const { return version_; }
   ConsumeQueue& get(std::string_view topic, std::int32_t queue_id);  // makes it if needed
   // Queue ids of a topic that have a queue, ascending.
   std::vector<std::int32_t> queue_ids(std::string_view topic) const;
@@ -196,6 +198,7 @@ class QueueStore {
   bool is_changed_since_trim_began_ = false;
   std::vector<std::string> trash_;  // for the next SyncWork
   std::uint64_t trashed_ = 0;       // gives them their names
+  std::uint64_t version_ = 0;
   std::size_t queue_count_ = 0, place_count_ = 0;
   std::size_t appends_unweighed_ = 0;  // since limit_memory() has last looked at all queues
   LastFound<TopicQueues> last_found_;

@@ -11,4 +11,4 @@ gantry_library(NAME state
        snapshot_codec.cc snapshot_draft.cc snapshot_load.cc snapshot_section.cc snapshot_store.cc state_machine.cc system_topics.cc tables.cc tier_table.cc topic_rules.cc
        transaction_table.cc user_codec.cc user_table.cc
   DEPS access base io logging protocol raft lineage memory
-  LINK gantry_state_proto ZLIB::ZLIB)
+  LINK Boost::headers gantry_state_proto ZLIB::ZLIB)

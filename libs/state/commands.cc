@@ -5,7 +5,9 @@
 #include <map>
 #include <utility>
 
+#include "base/bytes.h"
 #include "state.pb.h"
+#include "state/arena_command.h"
 #include "state/proto_codec.h"
 
 namespace gantry::state {
@@ -152,7 +154,8 @@ EncodedCommand delete_group_command(const CommandStamp& stamp, std::string_view 
 EncodedCommand commit_offsets_command(const CommandStamp& stamp,
                                       std::span<const OffsetEntry> offsets,
                                       std::span<const QueueKey> consumed_resets) {
-  proto::Command command;
+  ArenaCommand held;
+  proto::Command& command = held.get();
   proto::CommitOffsets& commit = *command.mutable_commit_offsets();
   std::map<std::pair<std::string_view, std::string_view>, std::vector<std::int32_t>> consumed;
   for (const QueueKey& key : consumed_resets)
@@ -163,7 +166,17 @@ EncodedCommand commit_offsets_command(const CommandStamp& stamp,
     set.set_topic(std::string(names.second));
     for (const std::int32_t queue_id : queue_ids) set.add_queue_ids(queue_id);
   }
-  for (const auto& entry : group_offsets(offsets)) fill_entry(*commit.add_offsets(), entry);
+  proto::QueueOffsets* last = nullptr;
+  for (const OffsetEntry& entry : offsets) {
+    if (last == nullptr || !same_text(last->topic(), entry.topic) ||
+        !same_text(last->group(), entry.group)) {
+      last = commit.add_offsets();
+      last->set_group(entry.group);
+      last->set_topic(entry.topic);
+    }
+    last->add_queue_ids(entry.queue_id);
+    last->add_offsets(entry.offset.v);
+  }
   return seal(command, stamp);
 }
 
@@ -359,7 +372,8 @@ EncodedCommand set_creator_command(const CommandStamp& stamp, protocol::QuotaKin
 }
 
 EncodedCommand pop_command(const CommandStamp& stamp, std::span<const PopStep> steps) {
-  proto::Command command;
+  ArenaCommand held;
+  proto::Command& command = held.get();
   command.mutable_pop();
   for (const PopStep& step : steps) to_proto(step, *command.mutable_pop()->add_steps());
   return seal(command, stamp, kPopLevel);

@@ -29,7 +29,7 @@ struct OffsetLoad {
 };
 
 // The offsets of a group in that many queues of a topic. While a consumer is at work, the leader
-// holds each one three more times: as pulled, as committed, and on its way into the log.
+// also holds a cursor for each one, and a copy on its way into the log.
 inline OffsetLoad load_of(std::string_view group, std::string_view topic, std::size_t queues) {
   constexpr std::size_t kPerTopicBytes = 384, kPerQueueBytes = 256;
   if (queues == 0) return {};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "state/completion.h"
@@ -48,8 +49,10 @@ void OffsetManager::limit(const OffsetLoad& max) {
 }
 
 OffsetLoad OffsetManager::load_of_another(std::string_view group, std::string_view topic) const {
-  const bool has_one = overlay_.queues(group, topic) != nullptr ||
-                       machine_.offsets().queues(group, topic) != nullptr;
+  const auto has_offset = [](const auto& queue) { return queue.second.has_offset_; };
+  const auto* const newer = cursors_.queues(group, topic);
+  const bool has_one = machine_.offsets().queues(group, topic) != nullptr ||
+                       (newer != nullptr && std::ranges::any_of(*newer, has_offset));
   OffsetLoad more = load_of(group, topic, has_one ? 2 : 1);
   more -= load_of(group, topic, has_one ? 1 : 0);
   return more;
@@ -101,8 +104,8 @@ OffsetManager::Done OffsetManager::reserve(const OffsetLoad& load, Done done) {
 
 std::optional<QueueOffset> OffsetManager::query(std::string_view group, std::string_view topic,
                                                 std::int32_t queue_id) const {
-  const Entry* entry = overlay_.find(group, topic, queue_id);
-  if (entry != nullptr && entry->offset) return entry->offset;
+  const OffsetCursor* const cursor = cursors_.find(group, topic, queue_id);
+  if (cursor != nullptr && cursor->has_offset_) return cursor->offset_;
   return machine_.offsets().committed(group, topic, queue_id);
 }
 
@@ -114,37 +117,38 @@ OffsetManager::CommitResult OffsetManager::commit(std::string_view group, std::s
   const std::optional<QueueOffset> known = query(group, topic, queue_id);
   if (known == offset) return CommitResult::kStored;
   if (!known && !admit(group, topic, queue_id)) return CommitResult::kNoCapacity;
-  Entry& entry = touch(group, topic, queue_id);
-  entry.offset = offset;
-  set_dirty(entry, true, entry.dirty_taken);
+  OffsetCursor& cursor = touch(group, topic, queue_id);
+  cursor.is_plain_ = true;
+  store(cursor, offset);
   return CommitResult::kStored;
 }
 
 std::optional<QueueOffset> OffsetManager::query_pull_offset(std::string_view group,
                                                             std::string_view topic,
                                                             std::int32_t queue_id) const {
-  const QueueOffset* pulled = pull_offsets_.find(group, topic, queue_id);
-  return pulled != nullptr ? *pulled : query(group, topic, queue_id);
+  const OffsetCursor* const cursor = cursors_.find(group, topic, queue_id);
+  return cursor != nullptr && cursor->is_kept_ ? cursor->pulled : query(group, topic, queue_id);
 }
 
-void OffsetManager::commit_pull_offset(std::string_view group, std::string_view topic,
-                                       std::int32_t queue_id, QueueOffset offset) {
-  // Any such name can be pulled, so only queues in which the group has an offset get an entry.
-  if (protocol::has_light_prefix(topic) && !query(group, topic, queue_id)) return;
-  if (QueueOffset* known = pull_offsets_.find(group, topic, queue_id)) {
-    *known = offset;
-  } else if (pull_pressure_limit_.has_capacity(memory_budget_.bytes_max(),
-                                               pull_offsets_.load().bytes)) {
-    pull_offsets_.at(group, topic, queue_id) = offset;  // optional: lag only gets less detailed
+OffsetCursor* OffsetManager::keep(std::string_view group, std::string_view topic,
+                                  std::int32_t queue_id) {
+  // Any such name can be pulled, so only queues in which the group has an offset get a cursor.
+  if (protocol::has_light_prefix(topic) && !query(group, topic, queue_id)) return nullptr;
+  if (cursors_.find(group, topic, queue_id) == nullptr &&
+      !pull_pressure_limit_.has_capacity(memory_budget_.bytes_max(), cursors_.load().bytes)) {
+    return nullptr;
   }
+  OffsetCursor& cursor = cursor_of(group, topic, queue_id);
+  cursor.is_kept_ = true;
+  return &cursor;
 }
 
 bool OffsetManager::has_pending_reset(std::string_view group, std::string_view topic,
                                       std::int32_t queue_id) const {
   if (pending_in_overlay_ == 0 && machine_.offsets().pending_resets() == 0) return false;
-  const Entry* entry = overlay_.find(group, topic, queue_id);
-  if (entry != nullptr && entry->reset != ResetState::kFromTable) {
-    return entry->reset == ResetState::kPending;
+  const OffsetCursor* const cursor = cursors_.find(group, topic, queue_id);
+  if (cursor != nullptr && cursor->reset_ != ResetState::kFromTable) {
+    return cursor->reset_ == ResetState::kPending;
   }
   const OffsetTable::Entry* committed = machine_.offsets().find(group, topic, queue_id);
   return committed != nullptr && committed->pending_reset;
@@ -154,12 +158,14 @@ std::optional<QueueOffset> OffsetManager::take_pending_reset(std::string_view gr
                                                              std::string_view topic,
                                                              std::int32_t queue_id) {
   if (!leading_ || !has_pending_reset(group, topic, queue_id)) return std::nullopt;
-  const std::optional<QueueOffset> offset = query(group, topic, queue_id);
-  Entry& entry = touch(group, topic, queue_id);
-  if (entry.reset == ResetState::kPending) --pending_in_overlay_;
-  entry.reset = ResetState::kTaken;
-  entry.offset = offset;
-  set_dirty(entry, false, true);
+  const QueueOffset offset = query(group, topic, queue_id).value();
+  OffsetCursor& cursor = touch(group, topic, queue_id);
+  if (cursor.reset_ == ResetState::kPending) --pending_in_overlay_;
+  cursor.reset_ = ResetState::kTaken;
+  cursor.offset_ = offset;
+  cursor.has_offset_ = cursor.has_taken_ = true;
+  cursor.has_commit_ = false;
+  mark_dirty(cursor);
   return offset;
 }
 
@@ -169,28 +175,31 @@ std::map<std::int32_t, QueueOffset> OffsetManager::queues(std::string_view group
   if (const auto* committed = machine_.offsets().queues(group, topic)) {
     for (const auto& [queue_id, entry] : *committed) out.emplace(queue_id, entry.offset);
   }
-  if (const auto* newer = overlay_.queues(group, topic)) {
-    for (const auto& [queue_id, entry] : *newer) {
-      if (entry.offset) out.insert_or_assign(queue_id, *entry.offset);
+  if (const auto* newer = cursors_.queues(group, topic)) {
+    for (const auto& [queue_id, cursor] : *newer) {
+      if (cursor.has_offset_) out.insert_or_assign(queue_id, cursor.offset_);
     }
   }
   return out;
 }
 
 std::vector<std::string> OffsetManager::topics_of(std::string_view group) const {
-  const std::vector<std::string> committed = machine_.offsets().topics_of(group);
+  std::vector<std::string> committed = machine_.offsets().topics_of(group);
+  const auto* const topics = cursors_.topics(group);
+  if (topics == nullptr || new_in_overlay_ == OffsetLoad()) return committed;
   std::set<std::string> names(committed.begin(), committed.end());
-  if (const auto* topics = overlay_.topics(group)) {
-    for (const auto& entry : *topics) names.insert(entry.first);
+  for (const auto& entry : *topics) {
+    if (!queues(group, entry.first).empty()) names.insert(entry.first);
   }
   return {names.begin(), names.end()};
 }
 
 std::vector<std::string> OffsetManager::groups_of(std::string_view topic) const {
-  const std::vector<std::string> committed = machine_.offsets().groups_of(topic);
+  std::vector<std::string> committed = machine_.offsets().groups_of(topic);
+  if (new_in_overlay_ == OffsetLoad()) return committed;
   std::set<std::string> names(committed.begin(), committed.end());
-  overlay_.for_each([&](const std::string& group, const std::string& of_topic, const auto&) {
-    if (of_topic == topic) names.insert(group);
+  cursors_.for_each([&](const std::string& group, const std::string& of_topic, const auto&) {
+    if (of_topic == topic && !queues(group, topic).empty()) names.insert(group);
   });
   return {names.begin(), names.end()};
 }
@@ -199,24 +208,23 @@ void OffsetManager::reset(std::vector<OffsetEntry> entries, PendingReset pending
   if (!leading_) return finish(done, std::unexpected(not_leading()));
   if (auto admitted = admit(entries); !admitted) return finish(done, std::move(admitted));
   append_dirty();
-  std::vector<Sent> sent;
+  auto sent = std::make_unique<Cursors>();
   for (const OffsetEntry& reset : entries) {
-    Entry& entry = touch(reset.group, reset.topic, reset.queue_id);
-    const bool was_pending = entry.reset == ResetState::kPending;
-    entry.offset = reset.offset;
-    entry.reset = pending == PendingReset::kYes ? ResetState::kPending : ResetState::kTaken;
-    if (was_pending) --pending_in_overlay_;
-    if (entry.reset == ResetState::kPending) ++pending_in_overlay_;
-    set_dirty(entry, false, false);
-    sent.push_back(Sent{{reset.group, reset.topic, reset.queue_id}, entry.version});
+    OffsetCursor& cursor = touch(reset.group, reset.topic, reset.queue_id);
+    if (cursor.reset_ == ResetState::kPending) --pending_in_overlay_;
+    cursor.reset_ = pending == PendingReset::kYes ? ResetState::kPending : ResetState::kTaken;
+    if (cursor.reset_ == ResetState::kPending) ++pending_in_overlay_;
+    cursor.offset_ = reset.offset;
+    cursor.has_offset_ = true;
+    cursor.has_commit_ = cursor.has_taken_ = cursor.is_dirty_ = cursor.is_plain_ = false;
+    cursor.unlink();
+    sent->push_back(cursor);
   }
   log_.append_command(reset_offsets_command(stamp(), entries, pending).body,
                       [this, guard = std::weak_ptr(guard_), sent = std::move(sent),
                        done = std::move(done)](Result<void> result) mutable {
                         // Applied, the table says the same; failed, the table is right again.
-                        if (!guard.expired()) {
-                          for (const Sent& entry : sent) erase_if_version(entry);
-                        }
+                        if (!guard.expired()) settle(*sent);
                         finish(done, std::move(result));
                       });
 }
@@ -246,69 +254,86 @@ void OffsetManager::append(EncodedCommand command, Done done) {
       [done = std::move(done)](Result<void> result) mutable { finish(done, std::move(result)); });
 }
 
-void OffsetManager::flush_if_due(std::int64_t interval_us) {
-  if (!leading_ || dirty_ == 0 || batches_in_flight_ != 0) return;
-  if (clock_.steady_us() - last_flush_us_ < interval_us) return;
-  append_dirty();
+bool OffsetManager::flush_if_due(std::int64_t interval_us) {
+  if (!leading_) return false;
+  if (due_.empty()) {
+    if (dirty_.empty() || batches_in_flight_ != 0) return false;
+    if (clock_.steady_us() - last_flush_us_ < interval_us) return false;
+    last_flush_us_ = clock_.steady_us();
+    due_.swap(dirty_);
+  }
+  ++batches_in_flight_;
+  append_batch();
+  return !due_.empty();
 }
 
 void OffsetManager::flush(Done done) {
   if (!leading_) return finish(done, std::unexpected(not_leading()));
   waiters_.push_back(Waiter{std::move(done), std::nullopt});
   append_dirty();
-  run_waiters();
 }
 
 void OffsetManager::append_dirty() {
   last_flush_us_ = clock_.steady_us();
-  std::vector<Batch> batches = take_dirty();
-  batches_in_flight_ += batches.size();  // all of them first: a refused append reports at once
-  for (Batch& batch : batches) append_batch(std::move(batch));
-}
-
-std::vector<OffsetManager::Batch> OffsetManager::take_dirty() {
-  constexpr std::size_t kEntryBytes = 32;  // queue id, offset and framing, generously
-  std::vector<Batch> batches;
-  if (dirty_ == 0) return batches;
-  overlay_.for_each(
-      [&](const std::string& group, const std::string& topic, QueueTree<Entry>::Queues& queues) {
-        for (auto& [queue_id, entry] : queues) {
-          if (!entry.dirty()) continue;
-          const std::size_t bytes = 2 * (group.size() + topic.size() + kEntryBytes);
-          if (batches.empty() || batches.back().bytes + bytes > kCommandBytesMax) {
-            batches.emplace_back();
-          }
-          Batch& batch = batches.back();
-          batch.bytes += bytes;
-          if (entry.dirty_taken) batch.taken.push_back({group, topic, queue_id});
-          if (entry.dirty_offset) batch.offsets.push_back({group, topic, queue_id, *entry.offset});
-          batch.sent.push_back(Sent{{group, topic, queue_id}, entry.version});
-          set_dirty(entry, false, false);
-        }
-      });
-  return batches;
-}
-
-void OffsetManager::append_batch(Batch batch) {
-  log_.append_command(
-      commit_offsets_command(stamp(), batch.offsets, batch.taken).body,
-      [this, guard = std::weak_ptr(guard_), sent = std::move(batch.sent)](Result<void> result) {
-        if (!guard.expired()) batch_done(sent, result);
-      });
-}
-
-void OffsetManager::batch_done(const std::vector<Sent>& sent, const Result<void>& result) {
-  --batches_in_flight_;
-  for (const Sent& key : sent) {
-    if (result) {
-      erase_if_version(key);
-      continue;
-    }
-    // Written again with the next batch, unless a reset has replaced it since.
-    Entry* entry = overlay_.find(key.key.group, key.key.topic, key.key.queue_id);
-    if (entry == nullptr || entry->reset == ResetState::kPending) continue;
-    set_dirty(*entry, entry->offset.has_value(), entry->reset == ResetState::kTaken);
+  due_.splice(due_.end(), dirty_);
+  ++batches_in_flight_;  // a refused batch reports at once, and must not end the waiters' flush
+  while (!due_.empty()) {
+    ++batches_in_flight_;
+    append_batch();
   }
+  --batches_in_flight_;
+  run_waiters();
+}
+
+// Writes the first due cursors as one command. A topic's dirty queues go together, so that the
+// command names the topic and the group once.
+void OffsetManager::append_batch() {
+  constexpr std::size_t kEntryBytes = 32;  // queue id, offset and framing, generously
+  auto sent = std::make_unique<Cursors>();
+  std::vector<OffsetEntry> offsets;
+  offsets.reserve(kOffsetsPerCall);
+  std::vector<QueueKey> taken, added;
+  std::size_t bytes = 0, count = 0;
+  const auto take = [&](OffsetCursor& cursor) {
+    const std::string &group = *cursor.group_, &topic = *cursor.topic_;
+    const std::int32_t queue_id = cursor.queue_id_;
+    if (cursor.has_taken_) taken.push_back({group, topic, queue_id});
+    if (cursor.has_commit_) offsets.push_back({group, topic, queue_id, cursor.offset_});
+    if (cursor.reserved_ != OffsetLoad()) added.push_back({group, topic, queue_id});
+    cursor.is_dirty_ = false;
+    cursor.unlink();
+    sent->push_back(cursor);
+    ++count;
+    bytes += 2 * (group.size() + topic.size() + kEntryBytes);
+  };
+  const auto has_room = [&] { return count < kOffsetsPerCall && bytes < kCommandBytesMax / 2; };
+  while (!due_.empty() && has_room()) {
+    OffsetCursor& first = due_.front();
+    take(first);
+    for (auto& [queue_id, cursor] : *cursors_.queues(*first.group_, *first.topic_)) {
+      if (!has_room()) break;
+      if (cursor.is_dirty_) take(cursor);
+    }
+  }
+  log_.append_command(commit_offsets_command(stamp(), offsets, taken).body,
+                      [this, guard = std::weak_ptr(guard_), sent = std::move(sent),
+                       added = std::move(added)](Result<void> result) {
+                        if (guard.expired()) return;
+                        // The table now counts these, even if their cursors have changed again.
+                        for (const auto& [group, topic, queue_id] : added) {
+                          OffsetCursor* const cursor = cursors_.find(group, topic, queue_id);
+                          if (result && cursor != nullptr)
+                            new_in_overlay_ -= std::exchange(cursor->reserved_, {});
+                        }
+                        batch_done(*sent, result);
+                      });
+}
+
+// `sent` no longer has the cursors that were changed, reset or removed since.
+void OffsetManager::batch_done(Cursors& sent, const Result<void>& result) {
+  --batches_in_flight_;
+  if (result) settle(sent);
+  while (!sent.empty()) mark_dirty(sent.front());
   if (!result) {
     for (Waiter& waiter : waiters_) {
       if (!waiter.error) waiter.error = result.error();
@@ -328,78 +353,67 @@ void OffsetManager::run_waiters() {
   }
 }
 
-OffsetManager::Entry& OffsetManager::touch(std::string_view group, std::string_view topic,
-                                           std::int32_t queue_id) {
-  Entry* entry = overlay_.find(group, topic, queue_id);
-  if (entry == nullptr) {
-    const bool is_new = machine_.offsets().find(group, topic, queue_id) == nullptr;
-    const OffsetLoad reserved = is_new ? load_of_another(group, topic) : OffsetLoad();
-    entry = &overlay_.at(group, topic, queue_id);
-    entry->reserved = reserved;
-    new_in_overlay_ += reserved;
+OffsetCursor& OffsetManager::cursor_of(std::string_view group, std::string_view topic,
+                                       std::int32_t queue_id) {
+  OffsetCursor& cursor = cursors_.at(group, topic, queue_id);
+  if (cursor.group_ == nullptr) {
+    std::tie(cursor.group_, cursor.topic_) = cursors_.names(group, topic);
+    cursor.queue_id_ = queue_id;
   }
-  entry->version = next_version_++;
-  return *entry;
+  return cursor;
 }
 
-void OffsetManager::set_dirty(Entry& entry, bool offset, bool taken) {
-  if (entry.dirty()) --dirty_;
-  entry.dirty_offset = offset;
-  entry.dirty_taken = taken;
-  if (entry.dirty()) ++dirty_;
+OffsetCursor& OffsetManager::touch(std::string_view group, std::string_view topic,
+                                   std::int32_t queue_id) {
+  OffsetCursor& cursor = cursor_of(group, topic, queue_id);
+  if (!cursor.has_offset_ && machine_.offsets().find(group, topic, queue_id) == nullptr) {
+    cursor.reserved_ = load_of_another(group, topic);
+    new_in_overlay_ += cursor.reserved_;
+  }
+  return cursor;
 }
 
-bool OffsetManager::erase_if_version(const Sent& sent) {
-  const auto& [group, topic, queue_id] = sent.key;
-  Entry* entry = overlay_.find(group, topic, queue_id);
-  if (entry == nullptr) return false;
-  new_in_overlay_ -= std::exchange(entry->reserved, {});
-  if (entry->version != sent.version) return false;
-  if (entry->reset == ResetState::kPending) --pending_in_overlay_;
-  set_dirty(*entry, false, false);
-  overlay_.erase(group, topic, queue_id);
-  return true;
+void OffsetManager::settle(Cursors& cursors) {
+  while (!cursors.empty()) {
+    OffsetCursor& cursor = cursors.front();
+    cursors.pop_front();
+    new_in_overlay_ -= std::exchange(cursor.reserved_, {});
+    if (cursor.reset_ == ResetState::kPending) --pending_in_overlay_;
+    if (cursor.reset_ != ResetState::kFromTable) cursor.is_plain_ = false;
+    cursor.reset_ = ResetState::kFromTable;
+    cursor.has_offset_ = cursor.has_commit_ = cursor.has_taken_ = false;
+    if (!cursor.is_kept_) cursors_.erase(*cursor.group_, *cursor.topic_, cursor.queue_id_);
+  }
 }
 
 void OffsetManager::on_offsets_removed(std::string_view group, std::string_view topic) {
-  const auto remove_from = [&](auto& tree) {
-    if (topic.empty()) {
-      tree.erase_group(group);
-    } else if (group.empty()) {
-      tree.erase_topic(topic);
-    } else {
-      tree.erase(group, topic);
-    }
-  };
-  remove_from(overlay_);
-  remove_from(pull_offsets_);
-  recount();
+  const bool is_erased = topic.empty()   ? cursors_.erase_group(group)
+                         : group.empty() ? cursors_.erase_topic(topic)
+                                         : cursors_.erase(group, topic);
+  if (is_erased) recount();
 }
 
 void OffsetManager::on_topics_forgotten(const TopicNames& names) {
-  pull_offsets_.erase_topics(names);
-  if (overlay_.erase_topics(names)) recount();
+  if (cursors_.erase_topics(names)) recount();
 }
 
 void OffsetManager::on_reload() { clear_overlay(); }
 
 void OffsetManager::clear_overlay() {
-  overlay_.clear();
-  pull_offsets_.clear();
-  new_in_overlay_ = {};
-  dirty_ = 0;
-  pending_in_overlay_ = 0;
+  cursors_.clear();
+  recount();
 }
 
+// Call this after erasing cursors.
 void OffsetManager::recount() {
-  dirty_ = 0;
+  ++version_;
+  if (pending_in_overlay_ == 0 && new_in_overlay_ == OffsetLoad()) return;
   pending_in_overlay_ = 0;
   new_in_overlay_ = {};
-  overlay_.for_each([this](const auto&, const auto&, const QueueTree<Entry>::Queues& queues) {
-    for (const auto& queue : queues) {
-      new_in_overlay_ += queue.second.reserved;
-      dirty_ += queue.second.dirty() ? 1U : 0U;
-      pending_in_overlay_ += queue.second.reset == ResetState::kPending ? 1U : 0U;
+  cursors_.for_each([this](const auto&, const auto&, const auto& queues) {
+    for (const auto& [queue_id, cursor] : queues) {
+      new_in_overlay_ += cursor.reserved_;
+      pending_in_overlay_ += cursor.reset_ == ResetState::kPending ? 1U : 0U;
     }
   });
 }

@@ -10,6 +10,7 @@
 // that batch resets the consumer to the same offset once more.
 #pragma once
 
+#include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -17,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -29,6 +31,32 @@
 #include "state/state_machine.h"
 
 namespace gantry::state {
+
+// A group's offsets in one queue, as far as the table does not have them. A consumer's place keeps
+// a pointer to it (OffsetManager::keep), so that its pulls need no lookup.
+class OffsetCursor : public boost::intrusive::list_base_hook<
+                         boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+ public:
+  // Whether the group is known to have an offset here, and no pending reset.
+  bool is_plain() const { return is_plain_; }
+
+  QueueOffset pulled;  // how far a consumer has pulled
+
+ private:
+  friend class OffsetManager;
+  enum class ResetState : std::uint8_t { kFromTable, kPending, kTaken };
+
+  QueueOffset offset_;  // without has_offset_, only the last value that was committed here
+  const std::string *group_ = nullptr, *topic_ = nullptr;
+  OffsetLoad reserved_;  // until the table has an offset of the queue
+  std::int32_t queue_id_ = 0;
+  ResetState reset_ = ResetState::kFromTable;
+  bool has_offset_ = false;
+  bool has_commit_ = false, has_taken_ = false;  // what the table has yet to confirm
+  // A cursor with such changes is in one list: the dirty ones, or those of a command in flight.
+  bool is_dirty_ = false;
+  bool is_kept_ = false, is_plain_ = false;
+};
 
 class OffsetManager final : public StateMachine::Listener {
  public:
@@ -65,8 +93,22 @@ class OffsetManager final : public StateMachine::Listener {
   // How far a consumer has pulled: memory of this leader only. Falls back to query().
   std::optional<QueueOffset> query_pull_offset(std::string_view group, std::string_view topic,
                                                std::int32_t queue_id) const;
-  void commit_pull_offset(std::string_view group, std::string_view topic, std::int32_t queue_id,
-                          QueueOffset offset);
+  // Returns the queue's cursor, whose `pulled` the caller must set. It is valid until version()
+  // changes. Null if memory is short; lag is then less detailed, and commits go by name.
+  OffsetCursor* keep(std::string_view group, std::string_view topic, std::int32_t queue_id);
+  std::uint64_t version() const { return version_; }
+  // Does what commit() would do. Returns false, and does nothing, if that needs a look at the
+  // table.
+  bool try_commit(OffsetCursor& cursor, QueueOffset offset) {
+    if (!cursor.is_plain_) return false;
+    if (cursor.offset_ == offset) return cursor.has_offset_;
+    store(cursor, offset);
+    return true;
+  }
+  // False if the table has all offsets of the group in this topic.
+  bool may_be_ahead(std::string_view group, std::string_view topic) const {
+    return cursors_.queues(group, topic) != nullptr;
+  }
 
   bool has_pending_reset(std::string_view group, std::string_view topic,
                          std::int32_t queue_id) const;
@@ -86,36 +128,19 @@ class OffsetManager final : public StateMachine::Listener {
              Done done);
 
   // Call from a timer: flushes when that much time has passed since the last time, there is
-  // something to write and no batch is on its way.
-  void flush_if_due(std::int64_t interval_us);
+  // something to write and no batch is on its way. One call writes up to kOffsetsPerCall offsets.
+  // Returns true if more are due, and must then be called again soon.
+  static constexpr std::size_t kOffsetsPerCall = 256;
+  bool flush_if_due(std::int64_t interval_us);
   // Writes everything now (shutdown, hand-over, before a delete). `done` gets the first error, or
   // success once all of it, and what was on its way, is applied. It may be empty.
   void flush(Done done);
   // Queues with a change that is not yet in the log.
-  std::size_t dirty() const { return dirty_; }
+  std::size_t dirty() const { return dirty_.size() + due_.size(); }
 
  private:
-  enum class ResetState : std::uint8_t { kFromTable, kPending, kTaken };
-  struct Entry {
-    std::optional<QueueOffset> offset;  // nullopt: as in the table
-    ResetState reset = ResetState::kFromTable;
-    bool dirty_offset = false;
-    bool dirty_taken = false;
-    OffsetLoad reserved;  // until the table has an offset of the queue
-    std::uint64_t version = 0;
-
-    bool dirty() const { return dirty_offset || dirty_taken; }
-  };
-  struct Sent {
-    QueueKey key;
-    std::uint64_t version = 0;
-  };
-  struct Batch {
-    std::vector<OffsetEntry> offsets;
-    std::vector<QueueKey> taken;
-    std::vector<Sent> sent;
-    std::size_t bytes = 0;
-  };
+  using ResetState = OffsetCursor::ResetState;
+  using Cursors = boost::intrusive::list<OffsetCursor, boost::intrusive::constant_time_size<false>>;
   struct Waiter {
     Done done;
     std::optional<Error> error;
@@ -129,14 +154,24 @@ class OffsetManager final : public StateMachine::Listener {
   OffsetLoad load_of_another(std::string_view group, std::string_view topic) const;
   OffsetLoad load() const;
   Result<void> admit(const OffsetLoad& more);
-  // The entry with a new version, made when missing.
-  Entry& touch(std::string_view group, std::string_view topic, std::int32_t queue_id);
-  void set_dirty(Entry& entry, bool offset, bool taken);
-  bool erase_if_version(const Sent& sent);
-  std::vector<Batch> take_dirty();
+  OffsetCursor& cursor_of(std::string_view group, std::string_view topic, std::int32_t queue_id);
+  // Like cursor_of(), for a cursor that is about to get an offset.
+  OffsetCursor& touch(std::string_view group, std::string_view topic, std::int32_t queue_id);
+  void store(OffsetCursor& cursor, QueueOffset offset) {
+    cursor.offset_ = offset;
+    cursor.has_offset_ = cursor.has_commit_ = true;
+    mark_dirty(cursor);
+  }
+  void mark_dirty(OffsetCursor& cursor) {
+    if (std::exchange(cursor.is_dirty_, true)) return;
+    cursor.unlink();
+    dirty_.push_back(cursor);
+  }
+  // Lets the table answer for these cursors again.
+  void settle(Cursors& cursors);
   void append_dirty();
-  void append_batch(Batch batch);
-  void batch_done(const std::vector<Sent>& sent, const Result<void>& result);
+  void append_batch();
+  void batch_done(Cursors& sent, const Result<void>& result);
   void run_waiters();
   void append(EncodedCommand command, Done done);
   void clear_overlay();
@@ -147,16 +182,15 @@ class OffsetManager final : public StateMachine::Listener {
   Clock& clock_;
   Term term_;
   bool leading_ = false;
-  QueueTree<Entry> overlay_;  // dirty, or on their way into the table
-  QueueTree<QueueOffset> pull_offsets_;
+  QueueTree<OffsetCursor> cursors_;  // kept, dirty, or on their way into the table
+  Cursors dirty_, due_;              // due_ has the dirty ones whose flush has begun
   memory::MemoryBudget memory_budget_{"offsets"}, lite_budget_{"offsets of lite topics"};
   memory::PressureLimit pull_pressure_limit_;
   OffsetLoad new_in_overlay_, reserved_;  // on their way into the table
-  std::size_t dirty_ = 0;
   std::size_t pending_in_overlay_ = 0;
   std::size_t batches_in_flight_ = 0;
   std::vector<Waiter> waiters_;  // for no batch in flight
-  std::uint64_t next_version_ = 1;
+  std::uint64_t version_ = 0;
   std::int64_t last_flush_us_ = 0;
   // Replaced at every term: callbacks of an earlier one, or of a manager that is gone, find
   // nothing.

@@ -96,6 +96,7 @@ struct Proposals::Overlays {
   Overlay<protocol::SubscriptionGroupConfig> groups;
   Overlay<GroupSubscriptions> subscriptions;
   std::map<const memory::MemoryBudget*, std::size_t> setting_bytes;
+  std::uint64_t settled = 0;    // counts the changes that have left the view
   std::int32_t raising_to = 0;  // a feature level that is on its way; 0: none
 
   // What takes change `id` of `names` out of the view again, then calls `done`. Harmless once the
@@ -105,7 +106,10 @@ struct Proposals::Overlays {
                      std::uint64_t id, std::vector<std::string> names, Done done) {
     return [weak = std::weak_ptr(view), part, id, names = std::move(names),
             done = std::move(done)](Result<void> result) mutable {
-      if (const auto alive = weak.lock()) remove((*alive).*part, names, id);
+      if (const auto alive = weak.lock()) {
+        remove((*alive).*part, names, id);
+        ++alive->settled;
+      }
       finish(done, std::move(result));
     };
   }
@@ -121,9 +125,16 @@ Proposals::Proposals(StateMachine& machine, replog::CommandLog& log, OffsetManag
 
 Proposals::~Proposals() = default;
 
+std::uint64_t Proposals::view_version() const { return next_id_ + overlays_->settled; }
+
+void Proposals::clear_view() {
+  next_id_ = view_version() + 1;
+  overlays_ = std::make_shared<Overlays>();
+}
+
 void Proposals::begin_term(Term term) {
   assert(term >= term_);
-  overlays_ = std::make_shared<Overlays>();
+  clear_view();
   term_ = term;
   leading_ = true;
   offsets_.begin_term(term);
@@ -131,7 +142,7 @@ void Proposals::begin_term(Term term) {
 
 void Proposals::end_term() {
   leading_ = false;
-  overlays_ = std::make_shared<Overlays>();
+  clear_view();
   offsets_.end_term();
 }
 

@@ -65,6 +65,8 @@ class Proposals {
   bool is_topic_unsettled(std::string_view name) const;
   const protocol::SubscriptionGroupConfig* find_group(std::string_view name) const;
   const GroupSubscriptions* find_subscriptions(std::string_view group) const;
+  // Grows whenever a change enters or leaves the view, and with every term.
+  std::uint64_t view_version() const;
 
   // Configs equal to the applied ones (and not being changed) are left out; when none is left,
   // `done` runs at once.
@@ -121,6 +123,7 @@ class Proposals {
  private:
   struct Overlays;
 
+  void clear_view();
   CommandStamp stamp() const;
   // Why `command` may not be appended now; nullopt: it may.
   Result<void> check(const EncodedCommand& command) const;

@@ -76,6 +76,15 @@ class QueueTree {
     const auto it = by_queue->find(queue_id);
     return it == by_queue->end() ? nullptr : &it->second;
   }
+  Queues* queues(std::string_view group, std::string_view topic) {
+    return const_cast<Queues*>(std::as_const(*this).queues(group, topic));
+  }
+  // Returns the tree's own copies of both names, which must have a value. They live as long as it.
+  std::pair<const std::string*, const std::string*> names(std::string_view group,
+                                                          std::string_view topic) const {
+    const auto by_topic = groups_.find(group);
+    return {&by_topic->first, &by_topic->second.find(topic)->first};
+  }
   V* find(std::string_view group, std::string_view topic, std::int32_t queue_id) {
     return const_cast<V*>(std::as_const(*this).find(group, topic, queue_id));
   }

@@ -126,6 +126,7 @@ Result<void> StateMachine::load_snapshot_in_place(const io::Spool& body) {
 void StateMachine::take_tables(StateMachine&& from) {
   hasher_.reset();
   keep_all_tables();
+  ++settings_version_;
   topics_ = std::move(from.topics_);
   groups_ = std::move(from.groups_);
   offsets_ = std::move(from.offsets_);

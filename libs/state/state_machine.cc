@@ -10,6 +10,7 @@
 
 #include "protocol/light_queue.h"
 #include "state.pb.h"
+#include "state/arena_command.h"
 #include "state/level_errors.h"
 #include "state/proto_codec.h"
 
@@ -39,7 +40,8 @@ void StateMachine::remove_listener(Listener* listener) { std::erase(listeners_, 
 
 Result<void> StateMachine::apply(LogPosition record_end, std::string_view command_body) {
   if (record_end <= applied_) return {};
-  proto::Command command;
+  ArenaCommand held;
+  proto::Command& command = held.get();
   if (command_body.size() > std::numeric_limits<int>::max() ||
       !command.ParseFromArray(command_body.data(), static_cast<int>(command_body.size()))) {
     return make_error(ErrorCode::kCorrupt,
@@ -57,6 +59,10 @@ Result<void> StateMachine::apply(LogPosition record_end, std::string_view comman
     return std::unexpected(std::move(error));
   }
   assert(feature_level_ <= supported_level_);
+  if (!command.has_commit_offsets() && !command.has_pop() && !command.has_lock_queues() &&
+      !command.has_set_delay_offsets()) {
+    ++settings_version_;
+  }
   if (forks_.expires_some(command.timestamp_ms())) keep_table(Table::kForks);
   forks_.expire(command.timestamp_ms());
   applied_ = record_end;

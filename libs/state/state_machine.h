@@ -181,6 +181,9 @@ class StateMachine {
   LogPosition last_import() const { return last_import_; }
   // Every record that ends at or before this position has been applied.
   LogPosition applied() const { return applied_; }
+  // Grows with every command and snapshot, except for commands that only record the progress of
+  // consumers. Not replicated.
+  std::uint64_t settings_version() const { return settings_version_; }
 
   // The hash of this member's state when the members last compared their states. Not replicated.
   // Its position is 0 if no comparison has happened since the state was loaded.
@@ -299,6 +302,7 @@ class StateMachine {
   raft::MembershipLog::Entry membership_;
   LogPosition trim_;
   LogPosition applied_;
+  std::uint64_t settings_version_ = 1;
   std::int32_t feature_level_ = kBaseFeatureLevel;
   std::int32_t import_next_part_ = 0;
   LogPosition last_import_;

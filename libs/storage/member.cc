@@ -46,9 +46,7 @@ Result<void> Member::start(const replog::RecoveredLog& recovered) {
       !import_ && (!recovered.loss.empty() || parts_.log->hard_state().state().recovering);
   GANTRY_TRY(replica_.start(recovered));
   offsets_timer_ = parts_.loop.every(kOffsetsPeriod, [this] {
-    const auto interval_ms =
-        std::min(parts_.config.flush_consumer_offset_interval_ms, kOffsetsIntervalMsMax);
-    if (replica_.leading()) offsets_.flush_if_due(interval_ms * 1000);
+    flush_offsets();
     if (replica_.is_standby()) may_lack_messages_ = false;
     const raft::Core& core = replica_.core();
     if (!core.recovering() && !core.leading() && !core.leader().empty()) may_lack_messages_ = false;
@@ -56,8 +54,17 @@ Result<void> Member::start(const replog::RecoveredLog& recovered) {
   return {};
 }
 
+void Member::flush_offsets() {
+  const auto interval_ms =
+      std::min(parts_.config.flush_consumer_offset_interval_ms, kOffsetsIntervalMsMax);
+  if (!replica_.leading() || !offsets_.flush_if_due(interval_ms * 1000)) return;
+  more_offsets_timer_ =
+      parts_.loop.after(std::chrono::milliseconds(0), [this] { flush_offsets(); });
+}
+
 Result<void> Member::stop() {
   offsets_timer_.reset();
+  more_offsets_timer_.reset();
   if (replica_.leading()) offsets_.flush([](const Result<void>&) {});
   GANTRY_TRY(parts_.log->stop());
   replica_.stop();

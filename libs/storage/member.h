@@ -42,6 +42,7 @@ class Member final : private replog::ReplicaListener {
   bool is_recording_fork() const { return is_recording_fork_; }
 
  private:
+  void flush_offsets();
   void on_leading(Term term) override;
   void on_following() override;
   void on_raft_changed() override;
@@ -70,7 +71,7 @@ class Member final : private replog::ReplicaListener {
   QueueEnds queue_ends_;
   StateDigester digester_{parts_};
   replog::Replica replica_;
-  std::unique_ptr<runtime::Timer> offsets_timer_;
+  std::unique_ptr<runtime::Timer> offsets_timer_, more_offsets_timer_;
   Lifetime lifetime_;
 };
 

@@ -53,6 +53,12 @@ class StoreView {
   bool is_importing() const {
     return (member_ && member_->is_importing()) || parts_.state.import_open();
   }
+  // Grows whenever a name might resolve to something else: a topic's or group's settings, a user, a
+  // consume queue or an offset's cursor. Messages and consumers' progress do not change it.
+  std::uint64_t tables_version() {
+    return state().settings_version() + proposals().view_version() + offsets().version() +
+           queues().version();
+  }
   const state::StateMachine& state() const { return parts_.state; }
   // Advances the state's applied position past committed records that change no state, so that the
   // next snapshot covers them.

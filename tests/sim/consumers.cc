@@ -215,31 +215,41 @@ void Consumers::find_offset(int client, const Queue& queue) {
   });
 }
 
+class OnPulled final : public broker::PullReceiver {
+ public:
+  using Take = std::function<void(const broker::PullResult&)>;
+  explicit OnPulled(Take take) : take_(std::move(take)) {}
+
+  bool respond(const broker::PullRequest& /*request*/,
+               const broker::PullResponse& response) override {
+    if (response.failure == nullptr)
+      take_(response.result != nullptr ? *response.result : broker::PullResult());
+    return true;
+  }
+
+ private:
+  Take take_;
+};
+
 // From the leader, or from any member, which may be behind.
 void Consumers::pull(int client, const Queue& queue) {
   const Ticket ticket = this->ticket(client, queue, &Consumers::pull);
   const auto request = [this, ticket, next = find(ticket)->next](SimulatedBroker& broker) {
     const auto session = broker.sessions.find(ticket.client);
     if (session == broker.sessions.end()) return;
-    broker::PullRequest pull;
-    pull.group = kGroup;
-    pull.topic = ticket.queue.topic;
-    pull.queue_id = ticket.queue.id;
-    pull.offset = next;
-    pull.max_messages = 32;
-    pull.sys_flag = broker::PullRequest::kFlagSuspend;
-    pull.suspend_timeout_ms = kHeldMs;
-    pull.sub_version = 1;
-    pull.session = session->second.id;
+    broker::HeldPull pull = broker.messaging.pulls.begin_pull(
+        {session->second.id, kGroup, ticket.queue.topic, ticket.queue.id});
+    pull->subscribe({.sys_flag = broker::PullRequest::kFlagSuspend, .version = 1});
+    pull->request.offset = next;
+    pull->request.max_messages = 32;
+    pull->request.suspend_timeout_ms = kHeldMs;
+    pull->receiver = std::make_unique<OnPulled>([this, ticket](const broker::PullResult& result) {
+      const auto batch = std::make_shared<Batch>(
+          Batch{std::string(result.records), 0, result.min, result.next_begin});
+      reply(cluster_, [this, ticket, batch] { process(ticket, batch); });
+    });
     // A refusal is like no answer: the client pulls again when the time for it is over.
-    broker.messaging.pulls.pull(
-        std::move(pull), [this, ticket](const broker::PullResponse& answer) {
-          if (answer.failure != nullptr) return;
-          const broker::PullResult& result = answer.result;
-          const auto batch = std::make_shared<Batch>(
-              Batch{std::string(result.records), 0, result.min, result.next_begin});
-          reply(cluster_, [this, ticket, batch] { process(ticket, batch); });
-        });
+    broker.messaging.pulls.pull(std::move(pull));
   };
   Node& any = cluster_.node(
       static_cast<int>(cluster_.world.random(static_cast<std::int64_t>(cluster_.nodes().size()))));

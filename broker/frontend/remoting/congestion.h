@@ -17,11 +17,10 @@ inline constexpr std::size_t kOutputForPulls = 128U << 10;
 // than for pulls, so that pulls on the same connection cannot starve them.
 inline constexpr std::size_t kOutputForPops = 4 * kOutputForPulls;
 
-template <std::size_t kOutputMax>
-Congested congestion_of(RemotingContext& context, const Exchange& exchange) {
+inline Congested pop_congestion(RemotingContext& context, const Exchange& exchange) {
   return [&context, id = exchange.connection().id()] {
     const net::Connection* const connection = context.connections.find(id);
-    return connection != nullptr && connection->output_pending() > kOutputMax;
+    return connection != nullptr && connection->output_pending() > kOutputForPops;
   };
 }
 

@@ -100,7 +100,7 @@ void on_lite_pop(RemotingContext& context, Exchange& exchange,
       .attempt = std::string(header.attempt),
       .session = exchange.connection().id(),
       .lite_consumer = std::string(has_all_lites(*group) ? kEveryLite : header.client_id),
-      .congested = congestion_of<kOutputForPops>(context, exchange),
+      .congested = pop_congestion(context, exchange),
       .user = std::string(context.access.quota_user(exchange)),
       .consumer = consumer_name(context, exchange, header.group)};
   const auto popped = [&context, late = exchange.late(), invisible_ms = header.invisible_ms,
@@ -113,7 +113,7 @@ void on_lite_pop(RemotingContext& context, Exchange& exchange,
   };
   const auto accepted = context.messaging.pops.pop(
       std::move(request), {}, {},
-      unless_revoked<OnPopped>(context, exchange, header.topic, header.group, popped));
+      unless_revoked(context, exchange, header.topic, header.group, popped));
   if (!accepted) reply(exchange, accepted.error());
 }
 

@@ -186,7 +186,7 @@ void on_pop(RemotingContext& context, Exchange& exchange, const protocol::PopHea
   request.begins_at_end = header.init_mode == 1;
   request.may_read = pop_check(context, exchange, wanted.of);
   request.consumer = consumer_name(context, exchange, request.group);
-  request.congested = congestion_of<kOutputForPops>(context, exchange);
+  request.congested = pop_congestion(context, exchange);
   const auto popped = [&context, late = exchange.late(), code = exchange.request().code,
                        asked = Asked{header.invisible_ms, wanted.in_order},
                        began_us = context.clock.steady_us()](const PopResponse& answer) {

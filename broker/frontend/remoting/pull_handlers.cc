@@ -10,7 +10,6 @@
 #include "broker/frontend/remoting/consumer_name.h"
 #include "broker/frontend/remoting/requester.h"
 #include "broker/frontend/remoting/requests.h"
-#include "broker/frontend/remoting/revocation.h"
 #include "broker/frontend/remoting/static_queues.h"
 #include "broker/messaging/pull/pull_service.h"
 #include "protocol/request_headers.h"
@@ -24,28 +23,9 @@ using protocol::ResponseCode;
 // Clients above this version understand the response code GO_AWAY, which asks them to reconnect.
 constexpr std::int32_t kVersionBeforeGoAway = 475;
 
-PullRequest pull_request(const protocol::PullHeader& header, const Exchange& exchange) {
-  const protocol::CommandView& request = exchange.request();
-  return {.group = std::string(header.of.group),
-          .topic = std::string(header.of.queue.topic),
-          .queue_id = header.of.queue.queue_id,
-          .offset = QueueOffset(header.offset),
-          .max_messages = header.messages_max,
-          .sys_flag = header.sys_flag,
-          .commit_offset = QueueOffset(header.commit_offset),
-          .suspend_timeout_ms = header.suspend_timeout_ms,
-          .subscription = std::string(header.subscription),
-          .sub_version = header.sub_version,
-          .expression_type = std::string(header.expression_type),
-          .max_bytes = header.bytes_max,
-          .session = exchange.connection().id(),
-          .lite = request.code == protocol::to_int(RequestCode::kLitePullMessage),
-          .can_go_away = request.version > kVersionBeforeGoAway};
-}
-
 // Returns a function that appends the response's header. It can run on any thread.
 auto header_encoder(std::int32_t opaque, const PullResponse& answer, std::size_t body_bytes) {
-  const PullResult& found = answer.result;
+  const PullResult& found = *answer.result;
   return [=, code = answer.code, group_flag = answer.group_sys_flag,
           topic_flag = answer.topic_sys_flag, from = answer.next_from, max = found.max,
           min = found.min, next = found.next_begin, status = found.status](std::string& out) {
@@ -61,12 +41,14 @@ auto header_encoder(std::int32_t opaque, const PullResponse& answer, std::size_t
   };
 }
 
-void write_pull(const LateReply& late, const PullResponse& answer) {
+// Returns false if the client gets no response.
+bool write_pull(const LateReply& late, const PullResponse& answer) {
   constexpr std::size_t kHeaderBytesMax = 512;
   net::Connection* const connection = late.oneway() ? nullptr : late.connection();
-  if (connection == nullptr) return answer.withhold();
+  if (connection == nullptr) return false;
+  const PullResult& result = *answer.result;
   const std::size_t bytes =
-      answer.uncopied != nullptr ? answer.uncopied->size() : answer.result.records.size();
+      answer.uncopied != nullptr ? answer.uncopied->size() : result.records.size();
   const auto header = header_encoder(late.opaque(), answer, bytes);
   if (answer.uncopied != nullptr) {
     connection->append_lazily(
@@ -77,81 +59,161 @@ void write_pull(const LateReply& late, const PullResponse& answer) {
           if (!records.append_to(out)) out.resize(begin);
         });
   } else {
-    connection->append_lazily(kHeaderBytesMax, header);
-    if (answer.result.block) {
-      connection->append_shared(answer.result.block);
+    std::string& out = connection->output();
+    header(out);
+    if (result.block) {
+      connection->append_shared(result.block);
     } else {
-      connection->output().append(answer.result.records);
+      out.append(result.records);
     }
   }
   connection->touch();
+  return true;
 }
 
-// Checks that the user is allowed to read each pulled message. For an admin tool, forbidden
-// messages are omitted. A consumer would commit past omitted messages, so its whole pull fails.
-OnPulled with_message_check(OnPulled pulled, const LateReply& late, MessageCheck may_read,
-                            bool is_tool) {
-  return [pulled = std::move(pulled), late, may_read = std::move(may_read),
-          is_tool](const PullResponse& answer) mutable {
-    auto verdict = check_records(answer.result.records, may_read);
-    if (verdict) return pulled(answer);
-    answer.withhold();
-    if (!is_tool) return late.reply(response_of(std::move(verdict).error()));
-    const std::string readable = readable_records(answer.result.records, may_read);
-    PullResponse part = answer;
-    part.result.records = readable;
-    part.result.block = {};
-    if (readable.empty()) {
-      part.code = ResponseCode::kPullRetryImmediately;
-      part.result.status = PullStatus::kNoMatchedMessage;
+protocol::Command failure_response(const PullResponse& answer) {
+  if (answer.code == ResponseCode::kGoAway) {
+    return remoting::response(answer.code, Cause::kNoLeader,
+                              "another member is now the leader at the leader's address");
+  }
+  if (answer.failure != nullptr) return response_of(history_failure(*answer.failure));
+  if (answer.code == ResponseCode::kFlowControl) {
+    return remoting::response(answer.code, Cause::kQuotaExceeded,
+                              "too many pulls wait for a quota");
+  }
+  return remoting::response(answer.code, Cause::kBusy,
+                            "backpressure: too many pulls wait for the disk or for clients to read "
+                            "their responses, or the disk is failing");
+}
+
+class RemotingPullReceiver final : public PullReceiver {
+ public:
+  RemotingPullReceiver(RemotingContext& context, const Exchange& exchange)
+      : context_(context), late_(exchange.late()) {}
+
+  void begin(const Exchange& exchange, const PullRequest& request) {
+    const std::int32_t code = exchange.request().code;
+    late_ = exchange.late();
+    began_us_ = context_.clock.steady_us();
+    is_counted_ = false;
+    if (std::exchange(code_, code) != code) checked_at_ = 0;
+    if (context_.config.authentication_enabled) {
+      watch_access(exchange, request);
+    } else {
+      revocation_ = nullptr;
     }
-    pulled(part);
-  };
+  }
+
+  bool respond(const PullRequest& request, const PullResponse& answer) override {
+    if (revocation_) {
+      if (auto verdict = revocation_(); !verdict) return refuse(std::move(verdict).error());
+    }
+    if (!request.may_read || answer.result == nullptr) return send(answer);
+    // The user must be allowed to read each message. For an admin tool, forbidden messages are
+    // omitted. A consumer would commit past omitted messages, so its whole pull fails.
+    auto verdict = check_records(answer.result->records, request.may_read);
+    if (verdict) return send(answer);
+    if (request.group != protocol::kToolsGroup) return refuse(std::move(verdict).error());
+    send_readable(answer, request.may_read);
+    return false;
+  }
+
+  bool is_congested() const override {
+    const net::Connection* const connection = late_.connection();
+    return connection != nullptr && connection->output_pending() > kOutputForPulls;
+  }
+
+ private:
+  // The previous pull's check serves again if the user, the tables and the settings are the same.
+  void watch_access(const Exchange& exchange, const PullRequest& request) {
+    const protocol::ExtFields& fields = exchange.request().ext;
+    const std::string_view user = fields.get(access::kUser);
+    const bool is_direct = !fields.find(kForwardedUser) && !fields.find(kForwardedBornHost);
+    const std::uint64_t version = is_direct ? resolution_version(context_) : 0;
+    if (version != 0 && checked_at_ == version && same_text(user, user_)) return;
+    checked_at_ = version;
+    user_ = user;
+    revocation_ = context_.access.revocation_check(exchange, request.topic, request.group);
+  }
+
+  bool refuse(Refusal refusal) const {
+    late_.reply(response_of(std::move(refusal)));
+    return false;
+  }
+
+  void send_readable(PullResponse answer, const MessageCheck& may_read) {
+    const std::string readable = readable_records(answer.result->records, may_read);
+    PullResult part = *answer.result;
+    part.records = readable;
+    part.block = {};
+    if (readable.empty()) {
+      answer.code = ResponseCode::kPullRetryImmediately;
+      part.status = PullStatus::kNoMatchedMessage;
+    }
+    answer.result = &part;
+    send(answer);
+  }
+
+  bool send(const PullResponse& answer) {
+    if (!std::exchange(is_counted_, true)) {
+      context_.stats.rpc.record(
+          {code_, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
+          context_.clock.steady_us() - began_us_);
+    }
+    if (answer.result != nullptr) return write_pull(late_, answer);
+    late_.reply(failure_response(answer));
+    return false;
+  }
+
+  RemotingContext& context_;
+  LateReply late_;
+  std::int64_t began_us_ = 0;
+  std::int32_t code_ = 0;
+  bool is_counted_ = false;
+  AccessControl::RevocationCheck revocation_;
+  std::uint64_t checked_at_ = 0;
+  std::string user_;
+};
+
+void fill_request(RemotingContext& context, const Exchange& exchange,
+                  const protocol::PullHeader& header, PullPlace& place) {
+  const protocol::CommandView& command = exchange.request();
+  place.subscribe({.sys_flag = header.sys_flag,
+                   .type = header.expression_type,
+                   .expression = header.subscription,
+                   .version = header.sub_version,
+                   .lite = command.code == protocol::to_int(RequestCode::kLitePullMessage)});
+  PullRequest& request = place.request;
+  request.offset = QueueOffset(header.offset);
+  request.max_messages = header.messages_max;
+  request.commit_offset = QueueOffset(header.commit_offset);
+  request.suspend_timeout_ms = header.suspend_timeout_ms;
+  request.max_bytes = header.bytes_max;
+  request.can_go_away = command.version > kVersionBeforeGoAway;
+  if (const std::string_view user = context.access.quota_user(exchange);
+      !same_text(user, request.user)) {
+    request.user = user;
+  }
+  if (context.messaging.deliveries.is_active() || !request.consumer.empty())
+    request.consumer = consumer_name(context, exchange, request.group);
+  request.requester =
+      context.messaging.stale_offsets.has_forks() ? requester_in(exchange) : Requester();
+  request.may_read = with_topic_permissions(context, request.topic, request.group,
+                                            context.access.message_check(exchange, request.topic));
+  request.accepts_uncopied = !request.may_read;
 }
 
 void on_pull(RemotingContext& context, Exchange& exchange, const protocol::PullHeader& header) {
-  OnPulled pulled = [&context, late = exchange.late(), code = exchange.request().code,
-                     began_us = context.clock.steady_us(),
-                     is_counted = false](const PullResponse& answer) mutable {
-    if (!std::exchange(is_counted, true)) {
-      context.stats.rpc.record(
-          {code, protocol::to_int(answer.code), answer.was_held, RpcLatency::Result::kSuccess},
-          context.clock.steady_us() - began_us);
-    }
-    if (answer.code == ResponseCode::kGoAway) {
-      return late.reply(answer.code, Cause::kNoLeader,
-                        "another member is now the leader at the leader's address");
-    }
-    if (answer.failure != nullptr) return late.reply(response_of(history_failure(*answer.failure)));
-    if (answer.code == ResponseCode::kFlowControl) {
-      return late.reply(answer.code, Cause::kQuotaExceeded, "too many pulls wait for a quota");
-    }
-    if (answer.code == ResponseCode::kSystemBusy) {
-      return late.reply(answer.code, Cause::kBusy,
-                        "backpressure: too many pulls wait for the disk or for clients to read "
-                        "their responses, or the disk is failing");
-    }
-    write_pull(late, answer);
-  };
-  PullRequest request = pull_request(header, exchange);
-  request.user = context.access.quota_user(exchange);
-  request.consumer = consumer_name(context, exchange, request.group);
-  if (context.messaging.stale_offsets.has_forks()) request.requester = requester_in(exchange);
-  const auto queue_id = own_queue_id(context, exchange, request.topic, request.queue_id);
+  const auto& [topic, named_id] = header.of.queue;
+  const auto queue_id = own_queue_id(context, exchange, topic, named_id);
   if (!queue_id) return;
-  request.queue_id = *queue_id;
-  context.messaging.retry_mover.note_pull(request);
-  request.may_read = with_topic_permissions(context, request.topic, request.group,
-                                            context.access.message_check(exchange, request.topic));
-  if (request.may_read) {
-    pulled = with_message_check(std::move(pulled), exchange.late(), request.may_read,
-                                request.group == protocol::kToolsGroup);
-  } else {
-    request.accepts_uncopied = true;
-  }
-  pulled = unless_revoked(context, exchange, request.topic, request.group, std::move(pulled));
-  const auto accepted = context.messaging.pulls.pull(
-      std::move(request), std::move(pulled), congestion_of<kOutputForPulls>(context, exchange));
+  HeldPull pull = context.messaging.pulls.begin_pull(
+      {exchange.connection().id(), header.of.group, topic, *queue_id});
+  fill_request(context, exchange, header, *pull);
+  if (!pull->receiver) pull->receiver = std::make_unique<RemotingPullReceiver>(context, exchange);
+  static_cast<RemotingPullReceiver&>(*pull->receiver).begin(exchange, pull->request);
+  context.messaging.retry_mover.note_pull(pull->request);
+  const auto accepted = context.messaging.pulls.pull(std::move(pull));
   if (accepted) return;
   const PullRefusal& refusal = accepted.error();
   protocol::Command response = response_of(refusal);

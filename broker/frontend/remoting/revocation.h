@@ -6,23 +6,22 @@
 
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
+#include "broker/messaging/pop/pop_request.h"
 
 namespace gantry::broker {
 
-// Wraps the callback of a pull or a pop. If the user has lost access when the response is due, the
-// client gets an error instead. A pop's callback then returns false, which releases its messages.
-template <class Callback>
-Callback unless_revoked(const RemotingContext& context, Exchange& exchange, std::string_view topic,
-                        std::string_view group, Callback respond) {
+// Wraps the callback of a pop. If the user has lost access when the response is due, the client
+// gets an error instead. The callback then returns false, which releases the pop's messages.
+inline OnPopped unless_revoked(const RemotingContext& context, Exchange& exchange,
+                               std::string_view topic, std::string_view group, OnPopped respond) {
   auto check = context.access.revocation_check(exchange, topic, group);
   if (!check) return respond;
   return [respond = std::move(respond), check = std::move(check),
-          late = exchange.late()](const auto& response) mutable {
+          late = exchange.late()](const PopResponse& response) mutable {
     auto verdict = check();
     if (verdict) return respond(response);
-    if constexpr (std::is_same_v<Callback, OnPulled>) response.withhold();
     late.reply(response_of(std::move(verdict).error()));
-    return typename Callback::result_type();
+    return false;
   };
 }
 

@@ -80,13 +80,13 @@ void SendResponder::on_committed(LogPosition position) {
       sends.staged_bytes += more.staged_bytes;
       sends.variable_bytes_max += more.variable_bytes_max;
     }
-    std::string results = staged_.substr(staged_begin_, sends.staged_bytes);
+    const auto results = std::string_view(staged_).substr(staged_begin_, sends.staged_bytes);
     staged_begin_ += sends.staged_bytes;
     if (is_due(sends)) {
-      respond(sends, std::move(results));
+      respond(sends, results);
     } else if (!sends.flush_timeout_sent) {
       send_quota_.respond_at(sends.due_us,
-                             lifetime_.guard([this, sends, results = std::move(results)] {
+                             lifetime_.guard([this, sends, results = std::string(results)] {
                                respond(sends, results);
                              }));
     }
@@ -102,15 +102,19 @@ const std::shared_ptr<const protocol::SendResponseWriter>& SendResponder::writer
   return writer_;
 }
 
-void SendResponder::respond(const Waiting& sends, std::string results) {
+void SendResponder::respond(const Waiting& sends, std::string_view results) {
   net::Connection* const connection = connections_.find(sends.connection);
   if (connection == nullptr) return;
-  const std::size_t bytes_max =
-      sends.sends * writer()->fixed_bytes_max() + sends.variable_bytes_max;
-  connection->append_lazily(bytes_max,
-                            [frames = writer_, results = std::move(results)](std::string& out) {
-                              encode_send_results(results, *frames, out);
-                            });
+  if (connection->can_encode_lazily()) {
+    const std::size_t bytes_max =
+        sends.sends * writer()->fixed_bytes_max() + sends.variable_bytes_max;
+    connection->append_lazily(bytes_max,
+                              [frames = writer_, results = std::string(results)](std::string& out) {
+                                encode_send_results(results, *frames, out);
+                              });
+  } else {
+    encode_send_results(results, *writer(), connection->output());
+  }
   connection->touch();
 }
 

@@ -49,7 +49,7 @@ class SendResponder final : private LifecycleListener, private storage::CommitOb
   };
 
   void on_committed(LogPosition position) override;
-  void respond(const Waiting& sends, std::string results);
+  void respond(const Waiting& sends, std::string_view results);
   // Sends the responses, but lets `change` edit each of them first.
   void respond_with(const Waiting& sends, std::string_view results,
                     const std::function<void(protocol::Command&)>& change);

@@ -48,7 +48,7 @@ void encode_send_results(std::string_view results, const protocol::SendResponseW
     results.remove_prefix(bytes);
     return taken;
   };
-  std::string ids;
+  thread_local std::string ids;
   while (!results.empty()) {
     const auto result = load_raw<PackedResult>(take(sizeof(PackedResult)).data());
     ids.clear();

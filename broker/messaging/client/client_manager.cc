@@ -305,6 +305,7 @@ bool ClientManager::erase_subscriptions(ConsumerGroup& group, Gone&& gone) {
   const auto erased = std::erase_if(group.subscriptions, [&](const auto& entry) {
     if (!gone(entry.second)) return false;
     bytes_ -= state::footprint(entry.second.data);
+    ++subscriptions_version_;
     return true;
   });
   return erased > 0;
@@ -339,6 +340,7 @@ bool ClientManager::register_consumer(const ClientChannel& channel,
                                       const protocol::ConsumerData& data,
                                       const protocol::HeartbeatData& heartbeat) {
   ConsumerGroup& group = consumers_[data.group_name];
+  if (group.channels.empty() || group.message_model != data.message_model) ++subscriptions_version_;
   group.consume_type = data.consume_type;
   group.message_model = data.message_model;
   group.consume_from_where = data.consume_from_where;
@@ -376,6 +378,7 @@ bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::C
       }
       bytes_ += state::footprint(subscription);
       group.subscriptions.emplace(subscription.topic, std::move(added));
+      ++subscriptions_version_;
       changed = true;
       continue;
     }
@@ -389,6 +392,7 @@ bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::C
     bytes_ -= state::footprint(it->second.data);
     bytes_ += state::footprint(subscription);
     it->second.data = subscription;
+    ++subscriptions_version_;
   }
   const auto is_not_listed = [&](const Subscription& known) {
     return !listed.contains(known.data.topic);
@@ -443,6 +447,7 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
     if (context_.storage.leading()) replicator().flush(name, it->second);
     erase_subscriptions(it->second, [](const Subscription&) { return true; });
     consumers_.erase(it);
+    ++subscriptions_version_;
     return;
   }
   if (is_notified(name, it->second)) notify_group_soon(name);

@@ -94,6 +94,8 @@ class ClientManager final : private LifecycleListener {
   // Returns null if the group is offline. The pointer is valid until the next heartbeat or
   // disconnect.
   const ConsumerGroup* consumers(std::string_view group) const;
+  // Grows whenever an online group's subscriptions or message model change.
+  std::uint64_t subscriptions_version() const { return subscriptions_version_; }
   const ProducerGroup* producers(std::string_view group) const;
   // Returns the connected producer with this client id, or null.
   std::shared_ptr<ClientSession> producer_of(std::string_view client_id) const;
@@ -163,6 +165,7 @@ class ClientManager final : private LifecycleListener {
   CreationQuota& creations_;
   const std::int64_t start_ms_;  // the wall time at which the monotonic clock was 0
   std::map<std::string, ConsumerGroup, std::less<>> consumers_;
+  std::uint64_t subscriptions_version_ = 0;
   std::map<std::string, ProducerGroup, std::less<>> producers_;
   std::unordered_map<SessionId, std::set<std::string>> consumer_groups_of_;
   std::unordered_map<SessionId, std::set<std::string>> producer_groups_of_;

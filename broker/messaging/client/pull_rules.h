@@ -48,6 +48,11 @@ class PullRules {
   PullRules(MessagingContext& context, GroupResolver& groups, const ClientManager& clients)
       : context_(context), groups_(groups), clients_(clients) {}
 
+  // The next two functions give an admitted consumer of an existing group the same answers until
+  // this number changes. It is never 0.
+  std::uint64_t version() const {
+    return resolution_version(context_) + clients_.subscriptions_version();
+  }
   std::expected<PullPermit, PullRefusal> may_pull(const PullRequest& pull);
   // Builds the filter from the pull's own subscription, or else from its group's.
   std::expected<MessageFilter, PullRefusal> filter_for(const PullRequest& pull) const;

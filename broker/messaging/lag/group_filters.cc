@@ -25,7 +25,7 @@ bool may_hide_messages(const MessagingContext& context, std::string_view topic) 
 
 }  // namespace
 
-void GroupFilters::remember(const PullRequest& request) {
+void GroupFilters::remember(const Request& request) {
   if (const auto topics = requested_.find(request.group); topics != requested_.end()) {
     if (const auto known = topics->second.find(request.topic); known != topics->second.end()) {
       const auto& [type, expression] = known->second;
@@ -35,7 +35,7 @@ void GroupFilters::remember(const PullRequest& request) {
       if (topics->second.empty()) requested_.erase(topics);
     }
   }
-  if (!request.has(PullRequest::kFlagSubscription) || request.group == protocol::kToolsGroup ||
+  if (!request.has_subscription || request.group == protocol::kToolsGroup ||
       protocol::has_light_prefix(request.group) || !context_.storage.leading()) {
     return;
   }
@@ -44,11 +44,11 @@ void GroupFilters::remember(const PullRequest& request) {
     const auto* const data = replicated == nullptr ? nullptr : replicated->find(request.topic);
     if (data == nullptr || matches_everything(data->sub_string)) return;
   }
-  FilterText filter{request.expression_type, request.subscription};
+  FilterText filter{std::string(request.expression_type), std::string(request.subscription)};
   const std::size_t bytes = kRequestedFilterBytes + filter.memory();
   if (bytes_ + bytes > bytes_max_) return;
   bytes_ += bytes;
-  requested_[request.group][request.topic] = std::move(filter);
+  requested_[std::string(request.group)][std::string(request.topic)] = std::move(filter);
 }
 
 FilterText GroupFilters::find(std::string_view group, std::string_view topic) const {

@@ -12,7 +12,6 @@
 #include "base/string_hash.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/context.h"
-#include "broker/messaging/read/pull_request.h"
 #include "protocol/subscription_data.h"
 
 namespace gantry::broker {
@@ -36,9 +35,14 @@ class GroupFilters final : private LifecycleListener {
         clients_(clients),
         bytes_max_(bytes_max) {}
 
+  struct Request {
+    std::string_view group, topic;
+    bool has_subscription = false;
+    std::string_view expression_type, subscription;
+  };
   // Remembers the request's filter. Call it for each accepted pull and POP request.
-  void note(const PullRequest& request) {
-    if (!requested_.empty() || request.has(PullRequest::kFlagSubscription)) remember(request);
+  void note(const Request& request) {
+    if (!requested_.empty() || request.has_subscription) remember(request);
   }
   // Returns an empty filter, which matches everything, if the group's filter is unknown.
   FilterText find(std::string_view group, std::string_view topic) const;
@@ -48,7 +52,7 @@ class GroupFilters final : private LifecycleListener {
  private:
   // Forgets the filters seen in requests, because a follower cannot keep them up to date.
   void on_following() override;
-  void remember(const PullRequest& request);
+  void remember(const Request& request);
 
   const MessagingContext& context_;
   const ClientManager& clients_;

@@ -8,109 +8,70 @@
 namespace gantry::broker {
 namespace {
 
-bool wants(const HeldPop& pop, std::int32_t queue_id) {
+bool wants(const PopPlace& pop, std::int32_t queue_id) {
   return pop.request.queue_id < 0 || queue_id < 0 || pop.request.queue_id == queue_id;
 }
 
 }  // namespace
 
-void HeldPops::hold(HeldPop pop) {
-  count_added(pop.memory());
-  Consumers& consumers = topics_[pop.waits_for()][pop.request.group];
-  const auto is_later = [&](const HeldPop& other) {
-    return !other.request.only_asks && other.first_arrived_us > pop.first_arrived_us;
+void HeldPops::hold(HeldPop pop, std::int64_t now_ms) {
+  const PopRequest& request = pop->request;
+  if (!pop->line) {
+    pop->line = join_line(
+        request.lite_consumer.empty() ? request.topic : lite_wakeup_key(request.lite_consumer),
+        request.group);
+  }
+  Line& line = *pop->line;
+  const auto is_later = [&](const PopPlace& other) {
+    return !other.request.only_asks && other.first_arrived_us > pop->first_arrived_us;
   };
-  auto place = consumers.end();
-  if (pop.request.only_asks) {
-    place = consumers.begin();
-  } else if (!consumers.empty() && is_later(consumers.back())) {
+  auto before = line.end();
+  if (request.only_asks) {
+    before = line.begin();
+  } else if (!line.empty() && is_later(line.back())) {
     // This request was woken but found no message. Reinsert it in arrival order. Limit the search
-    // for its place, because one message can wake thousands of requests.
+    // for its position, because one message can wake thousands of requests.
     constexpr int kStepsMax = 64;
-    place = consumers.begin();
-    for (int steps = 0; !is_later(*place) && steps < kStepsMax; ++place) {
-      if (!place->request.only_asks) ++steps;
+    before = line.begin();
+    for (int steps = 0; !is_later(*before) && steps < kStepsMax; ++before) {
+      if (!before->request.only_asks) ++steps;
     }
   }
-  consumers.insert(place, std::move(pop));
+  add(std::move(pop), before, now_ms);
 }
 
-bool HeldPops::is_unwanted(const HeldPop& pop) const {
-  return has_ended(pop.request.session) || pop.is_cancelled();
-}
-
-HeldPops::Consumers::iterator HeldPops::drop(Consumers& from, Consumers::iterator at) {
-  count_removed(at->memory());
-  return from.erase(at);
-}
-
-HeldPops::Consumers::iterator HeldPops::take(Consumers& from, Consumers::iterator at,
-                                             std::vector<HeldPop>& out) {
-  count_removed(at->memory());
-  out.push_back(std::move(*at));
-  return from.erase(at);
-}
-
-template <class Pred>
-void HeldPops::take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out) {
-  for (auto it = consumers.begin(); it != consumers.end();) {
-    if (is_unwanted(*it)) {
-      it = drop(consumers, it);
-    } else if (pred(*it)) {
-      it = take(consumers, it, out);
-      if (!out.back().request.only_asks) return;
-    } else {
-      ++it;
-    }
+void HeldPops::take_one_of(Line& line, const auto& may_get, std::vector<HeldPop>& out) {
+  for (auto it = line.begin(); it != line.end();) {
+    PopPlace& pop = *it++;
+    if (drop_if_cancelled(pop) || !may_get(pop)) continue;
+    out.push_back(remove(pop));
+    if (!pop.request.only_asks) return;
   }
-}
-
-template <class Pred>
-void HeldPops::take_each_of(Groups& groups, Pred&& pred, std::vector<HeldPop>& out) {
-  for (auto& [group, consumers] : groups) {
-    for (auto it = consumers.begin(); it != consumers.end();) {
-      if (is_unwanted(*it)) {
-        it = drop(consumers, it);
-      } else {
-        it = pred(*it) ? take(consumers, it, out) : std::next(it);
-      }
-    }
-  }
-  std::erase_if(groups, [](const auto& group) { return group.second.empty(); });
-}
-
-template <class Pred>
-void HeldPops::take_if(Pred&& pred, std::vector<HeldPop>& out) {
-  for (auto topic = topics_.begin(); topic != topics_.end();) {
-    take_each_of(topic->second, pred, out);
-    topic = topic->second.empty() ? topics_.erase(topic) : std::next(topic);
-  }
-  forget_ended_sessions();
 }
 
 void HeldPops::take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
                              std::string_view properties, std::vector<HeldPop>& out) {
-  const auto it = topics_.find(topic);
-  if (it == topics_.end()) return;
-  const auto may_get = [&](const HeldPop& pop) {
+  Lines* const groups = lines_of(topic);
+  if (groups == nullptr) return;
+  const auto may_get = [&](const PopPlace& pop) {
     budget().spend_on_look();
     return budget().is_spent() || (wants(pop, queue_id) && pop.filter.matches(tags_code) &&
                                    pop.filter.matches_properties(properties, budget()));
   };
-  for (auto& [group, consumers] : it->second) {
+  for (auto& [group, line] : *groups) {
     budget().spend_on_look();
-    take_one_of(consumers, may_get, out);
+    take_one_of(line.waiting, may_get, out);
   }
-  if (budget().is_spent()) take_each_of(it->second, [](const HeldPop&) { return true; }, out);
+  if (!budget().is_spent()) return;
+  for (auto& [group, line] : *groups) {
+    while (!line.waiting.empty()) take_one_of(line.waiting, may_get, out);
+  }
 }
 
 void HeldPops::take_one(std::string_view group, std::string_view topic, std::int32_t queue_id,
                         std::vector<HeldPop>& out) {
-  const auto of_topic = topics_.find(topic);
-  if (of_topic == topics_.end()) return;
-  const auto of_group = of_topic->second.find(group);
-  if (of_group == of_topic->second.end()) return;
-  take_one_of(of_group->second, [&](const HeldPop& pop) { return wants(pop, queue_id); }, out);
+  if (Line* const line = find_line(topic, group))
+    take_one_of(*line, [&](const PopPlace& pop) { return wants(pop, queue_id); }, out);
 }
 
 void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out) {
@@ -123,31 +84,12 @@ void HeldPops::take_one_for_retry(std::string_view retry_topic, std::vector<Held
   }
 }
 
-void HeldPops::take_expired(std::int64_t now_ms, std::vector<HeldPop>& out) {
-  take_if([&](const HeldPop& pop) { return pop.deadline_ms <= now_ms; }, out);
-}
-
-void HeldPops::take_of(SessionId session, std::string_view group, std::vector<HeldPop>& out) {
-  take_if(
-      [&](const HeldPop& pop) {
-        return pop.request.session == session && pop.request.group == group;
-      },
-      out);
-}
-
-void HeldPops::take_all(std::vector<HeldPop>& out) {
-  take_if([](const HeldPop&) { return true; }, out);
-}
-
-std::size_t HeldPops::count(std::string_view group, std::string_view topic,
-                            std::int32_t queue_id) const {
-  const auto of_topic = topics_.find(topic);
-  if (of_topic == topics_.end()) return 0;
-  const auto of_group = of_topic->second.find(group);
-  if (of_group == of_topic->second.end()) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(of_group->second, [&](const HeldPop& pop) {
-    return wants(pop, queue_id) && !is_unwanted(pop);
-  }));
+std::size_t HeldPops::count(std::string_view group, std::string_view topic, std::int32_t queue_id) {
+  const Line* const line = find_line(topic, group);
+  if (line == nullptr) return 0;
+  return static_cast<std::size_t>(std::count_if(
+      line->begin(), line->end(),
+      [&](const PopPlace& pop) { return wants(pop, queue_id) && !pop.is_cancelled(); }));
 }
 
 }  // namespace gantry::broker

@@ -5,18 +5,12 @@
 #pragma once
 
 #include <cstdint>
-#include <list>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/string_hash.h"
-#include "broker/messaging/pop/pop_request.h"
+#include "broker/messaging/pop/pop_place.h"
 #include "broker/messaging/pull/held_requests.h"
-#include "broker/messaging/quota/read_quota.h"
-#include "broker/messaging/read/message_filter.h"
-#include "memory/pool.h"
 
 namespace gantry::broker {
 
@@ -26,36 +20,13 @@ inline std::string lite_wakeup_key(std::string_view consumer) {
   return std::string("$").append(consumer);
 }
 
-struct HeldPop {
-  PopRequest request;
-  MessageFilter filter;
-  OnPopped done;
-  std::int64_t deadline_ms = 0;  // by the monotonic clock
-  // Latency is measured from this time. It is reset after long polling, to exclude that wait.
-  std::int64_t arrived_us = 0;
-  std::int64_t first_arrived_us = 0;
-  bool was_held = false;
-  // Memory reserved for the request while it waits for the disk or for buffer space.
-  memory::Pool::Claim stall{};
-  QuotaTicket ticket{};
-
-  std::string waits_for() const {
-    return request.lite_consumer.empty() ? request.topic : lite_wakeup_key(request.lite_consumer);
-  }
-
-  bool is_cancelled() const { return request.is_cancelled && request.is_cancelled(); }
-  bool is_congested() const { return request.congested && request.congested(); }
-  std::size_t memory() const {
-    return sizeof(HeldPop) + request.group.capacity() + request.topic.capacity() +
-           request.attempt.capacity() + request.lite_consumer.capacity() + filter.memory();
-  }
-};
-
-class HeldPops : public HeldRequests {
+// In each line, NOTIFICATION requests come first, then POP requests in order of arrival.
+class HeldPops : public HeldRequests<PopPlace, std::string> {
  public:
-  using HeldRequests::HeldRequests;
+  // The periodic look only finds cancelled requests.
+  explicit HeldPops(std::size_t bytes_max) : HeldRequests(bytes_max, 1000) {}
 
-  void hold(HeldPop pop);
+  void hold(HeldPop pop, std::int64_t now_ms);
   // Moves the requests that this message wakes to `out`. If evaluating their filters gets too
   // expensive, all requests for the topic are woken.
   void take_matching(std::string_view topic, std::int32_t queue_id, std::int64_t tags_code,
@@ -66,27 +37,11 @@ class HeldPops : public HeldRequests {
                 std::vector<HeldPop>& out);
   // Like take_one(), but derives the group and topic from the name of a POP retry topic.
   void take_one_for_retry(std::string_view retry_topic, std::vector<HeldPop>& out);
-  void take_expired(std::int64_t now_ms, std::vector<HeldPop>& out);
-  void take_of(SessionId session, std::string_view group, std::vector<HeldPop>& out);
-  void take_all(std::vector<HeldPop>& out);
   // Counts the requests that wait for this queue, or for any queue if queue_id < 0.
-  std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id) const;
+  std::size_t count(std::string_view group, std::string_view topic, std::int32_t queue_id);
 
  private:
-  // NOTIFICATION requests come first, then POP requests in order of arrival.
-  using Consumers = std::list<HeldPop>;
-  using Groups = std::map<std::string, Consumers, std::less<>>;
-  bool is_unwanted(const HeldPop& pop) const;
-  Consumers::iterator drop(Consumers& from, Consumers::iterator at);
-  Consumers::iterator take(Consumers& from, Consumers::iterator at, std::vector<HeldPop>& out);
-  template <class Pred>
-  void take_one_of(Consumers& consumers, Pred&& pred, std::vector<HeldPop>& out);
-  template <class Pred>
-  void take_each_of(Groups& groups, Pred&& pred, std::vector<HeldPop>& out);
-  template <class Pred>
-  void take_if(Pred&& pred, std::vector<HeldPop>& out);
-
-  StringMap<Groups> topics_;
+  void take_one_of(Line& line, const auto& may_get, std::vector<HeldPop>& out);
 };
 
 }  // namespace gantry::broker

@@ -25,6 +25,23 @@ PopQueues::View PopQueues::view(const state::QueueKey& of) const {
   return view;
 }
 
+PopQueues::Idle::Idle(const PopQueues& queues, std::string_view group, std::string_view topic)
+    : store_(&queues.context_.storage.queues()), topic_(topic) {
+  storage::StoreView& storage = queues.context_.storage;
+  if (storage.offsets().may_be_ahead(group, topic)) return;
+  if (queues.queues_.queues(group, topic) != nullptr) return;
+  committed_ = storage.state().offsets().queues(group, topic);
+  windows_ = storage.state().pops().tree().queues(group, topic);
+}
+
+bool PopQueues::Idle::contains(std::int32_t queue_id) const {
+  if (committed_ == nullptr || (windows_ != nullptr && windows_->contains(queue_id))) return false;
+  const auto committed = committed_->find(queue_id);
+  const index::ConsumeQueue* const queue = store_->find(topic_, queue_id);
+  return committed != committed_->end() && queue != nullptr && queue->min() < queue->max() &&
+         queue->max() == committed->second.offset;
+}
+
 void PopQueues::begin_take(const state::QueueKey& of, const state::PopTake& take) {
   Taking& taking = queues_.at(of.group, of.topic, of.queue_id);
   ++taking.takes;

@@ -31,6 +31,22 @@ class PopQueues {
   };
   View view(const state::QueueKey& of) const;
 
+  // Tells cheaply which of a topic's queues have nothing for a group. It is valid until the state
+  // changes or a take begins.
+  class Idle {
+   public:
+    Idle() = default;  // knows no idle queue
+    Idle(const PopQueues& queues, std::string_view group, std::string_view topic);
+    // True if the group has popped and acknowledged all messages. False if that is not certain.
+    bool contains(std::int32_t queue_id) const;
+
+   private:
+    const index::QueueStore* store_ = nullptr;
+    std::string_view topic_;
+    const state::OffsetTable::Tree::Queues* committed_ = nullptr;
+    const state::PopTable::Tree::Queues* windows_ = nullptr;
+  };
+
   void begin_take(const state::QueueKey& of, const state::PopTake& take);
   // Stops tracking `take`, which has been applied or has failed. Returns whether the consumer got
   // all its leases. `term` is the value of term() when `take` was proposed.

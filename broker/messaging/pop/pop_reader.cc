@@ -2,6 +2,7 @@
 #include "broker/messaging/pop/pop_reader.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <ranges>
 #include <utility>
@@ -157,7 +158,7 @@ PopReader::PopReader(MessagingContext& context, const ConsumerOffsets& offsets,
 // Returns the percentage of the group's pops that begin with the highest-priority queue.
 std::uint32_t PopReader::priority_percent(const PopRequest& request,
                                           const protocol::TopicConfig& topic) const {
-  if (topic.message_type() != "PRIORITY" || request.in_order) return 0;
+  if (topic.message_type() != "PRIORITY") return 0;
   std::uint32_t percent = 100;
   const auto* group = context_.storage.proposals().find_group(request.group);
   if (group == nullptr) return percent;
@@ -190,10 +191,10 @@ void PopReader::advance(PopRequest& request, const Outcome& outcome) {
   request.resumes_at = outcome.missing ? outcome.resumes_at : std::nullopt;
 }
 
-PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilter& filter,
-                                   PopBatch& batch) {
+PopReader::Outcome PopReader::read(PopPlace& pop, PopBatch& batch) {
+  const PopRequest& request = pop.request;
   Pass pass{.request = request,
-            .filter = filter,
+            .filter = pop.filter,
             .batch = batch,
             .outcome = {},
             .now_ms = context_.storage.store_time().passed_ms(),
@@ -201,7 +202,12 @@ PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilte
                                    request.bytes_max, kResponseRecordBytesMax})};
   batch.popped_ms = context_.clock.wall_ms();
   batch.term = queues_.term();
-  request.lite_consumer.empty() ? read_topic(pass) : read_lites(pass);
+  if (request.lite_consumer.empty()) {
+    resolve(request, pop.topics);
+    read_topic(pop.topics, pass);
+  } else {
+    read_lites(pass);
+  }
   batch.popped_ms = pop_time_of_take(batch.popped_ms);
   batch.is_cut_short = pass.full() || pass.missed || pass.budget.is_spent();
   if (pass.has_skipped_cold && batch.messages == 0 && !pass.missed && !pass.outcome.more) {
@@ -216,24 +222,47 @@ PopReader::Outcome PopReader::read(const PopRequest& request, const MessageFilte
   return std::move(pass.outcome);
 }
 
-void PopReader::read_topic(Pass& pass) {
-  const PopRequest& request = pass.request;
-  std::vector<Source> all;
+// Such a change could be a deletion and re-creation. A pop would then deliver the deleted topic's
+// messages.
+bool PopReader::is_changing(std::string_view topic) const {
+  return context_.storage.proposals().find_topic(topic) !=
+         context_.storage.state().topics().find(topic);
+}
+
+void PopReader::resolve(const PopRequest& request, PopTopics& topics) const {
+  const std::uint64_t version = resolution_version(context_);
+  if (std::exchange(topics.version, version) == version) return;
+  topics.existing.clear();
+  topics.priority_percent = 0;
   const auto add = [&](PopTopic kind, const std::string& topic, std::int32_t only) {
     const auto queue = resolve_queue(context_, topic);
-    const auto* const config = queue ? &queue->config : nullptr;
-    if (config == nullptr) return config;
-    const std::int32_t count = only >= 0 ? 1 : std::max(config->read_queue_nums, 0);
-    all.reserve(all.size() + static_cast<std::size_t>(count));
-    for (std::int32_t i = 0; i < count; ++i) all.push_back({kind, topic, std::max(only, i)});
-    return config;
+    if (!queue) return;
+    topics.existing.push_back({kind, topic, std::max(only, 0),
+                               only >= 0 ? 1 : std::max(queue->config.read_queue_nums, 0),
+                               queue->is_linked(), is_changing(topic)});
+    if (kind == PopTopic::kItself)
+      topics.priority_percent = priority_percent(request, queue->config);
   };
   if (!protocol::is_retry_topic(request.topic)) {
     add(PopTopic::kRetryV1, state::pop_retry_topic(request.group, request.topic), -1);
     add(PopTopic::kRetryV2, state::pop_retry_topic_v2(request.group, request.topic), -1);
   }
-  const std::size_t retries = all.size();
-  const auto* const topic = add(PopTopic::kItself, request.topic, request.queue_id);
+  add(PopTopic::kItself, request.topic, request.queue_id);
+}
+
+void PopReader::read_topic(const PopTopics& topics, Pass& pass) {
+  const PopRequest& request = pass.request;
+  std::vector<Source>& all = sources_;
+  all.clear();
+  std::array<PopQueues::Idle, 3> idle;
+  std::size_t retries = 0;
+  for (const PopTopics::Topic& topic : topics.existing) {
+    PopQueues::Idle& of_topic = idle[static_cast<std::size_t>(topic.kind)];
+    if (!topic.is_linked) of_topic = {queues_, request.group, topic.name};
+    for (std::int32_t i = 0; i < topic.queues; ++i)
+      all.push_back({topic.kind, topic.name, topic.first_queue + i, topic.is_changing, &of_topic});
+    if (topic.kind != PopTopic::kItself) retries = all.size();
+  }
   if (all.empty()) return;
   const std::span sources(all);
 
@@ -248,7 +277,7 @@ void PopReader::read_topic(Pass& pass) {
   PopRotation& rotation = pass.outcome.rotation;
   rotation = request.resumes_at.value_or(rotations_.value_or(key, initial));
   pass.outcome.resumes_at = rotation;
-  if (topic != nullptr && rotation.is_among(priority_percent(request, *topic))) {
+  if (!request.in_order && rotation.is_among(topics.priority_percent)) {
     read_by_priority(sources.first(retries), sources.subspan(retries), pass);
     if (pass.replayed != nullptr) read_ahead({pass.replayed, 1}, 0, key, pass);
   } else {
@@ -300,7 +329,7 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
     const auto stored = queue_bounds(context_, source.topic, source.queue_id);
     if (!stored || stored->min >= stored->local_min) continue;
     const PoppedQueue queue{
-        source.kind, {pass.request.group, source.topic, source.queue_id}, {}, {}};
+        source.kind, {pass.request.group, std::string(source.topic), source.queue_id}, {}, {}};
     const auto taken = std::ranges::find(pass.batch.queues, queue.of, &PoppedQueue::of);
     const auto known =
         taken == pass.batch.queues.end() ? queues_.view(queue.of).from : taken->take.to;
@@ -342,11 +371,13 @@ void PopReader::read_lites(Pass& pass) {
   LiteEvents& news = lite_events_;
   const LiteConsumer consumer = consumer_of(pass.request);
   std::vector<Source> sources;
-  for (std::string& queue : news.take(consumer, kLitesAtOnce)) {
+  const auto queues = news.take(consumer, kLitesAtOnce);
+  const bool topic_changes = is_changing(pass.request.topic);
+  for (const std::string& queue : queues) {
     // Skip lite topics of another parent topic, to which the group was bound earlier.
     const auto lite = protocol::split_lite_queue(queue);
     if (lite && lite->topic != pass.request.topic) continue;
-    sources.push_back({PopTopic::kItself, std::move(queue), 0});
+    sources.push_back({PopTopic::kItself, queue, 0, topic_changes});
   }
   std::optional<Missing> failing;
   std::span rest(sources);
@@ -357,7 +388,8 @@ void PopReader::read_lites(Pass& pass) {
       news.note(consumer, rest.front().topic);
     if (pass.failing) failing = std::exchange(pass.failing, std::nullopt);
   }
-  for (Source& source : std::views::reverse(rest)) news.put_back(consumer, std::move(source.topic));
+  for (Source& source : std::views::reverse(rest))
+    news.put_back(consumer, std::string(source.topic));
   if (pass.batch.messages > 0) return news.count_delivery(consumer);
   // If a lite topic was skipped because downloads from the bucket fail, make the caller retry. The
   // consumer then gets messages or an error instead of an empty response.
@@ -381,17 +413,14 @@ std::size_t PopReader::read_sources(std::span<const Source> sources, Wanted want
 }
 
 void PopReader::read_queue(const Source& source, Wanted wanted, Pass& pass) {
+  if (!source.is_changing && source.idle != nullptr && source.idle->contains(source.queue_id))
+    return;
   PoppedQueue queue{.topic = source.kind,
-                    .of = {pass.request.group, source.topic, source.queue_id},
+                    .of = {pass.request.group, std::string(source.topic), source.queue_id},
                     .messages = {},
                     .take = {}};
   const PopQueues::View view = queues_.view(queue.of);
-  // Skip the queue while a change to its topic is uncommitted. The change could be a deletion and
-  // re-creation, and the pop would then deliver the deleted topic's messages.
-  const std::string& topic = pass.request.lite_consumer.empty() ? source.topic : pass.request.topic;
-  const bool topic_changes = context_.storage.proposals().find_topic(topic) !=
-                             context_.storage.state().topics().find(topic);
-  if (view.unsettled || topic_changes) {
+  if (view.unsettled || source.is_changing) {
     pass.outcome.more = true;
     return;
   }
@@ -510,7 +539,8 @@ bool PopReader::has_capacity(const PopQueues::View& view, const PoppedQueue& que
 // for example because too many messages are unacknowledged.
 bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass& pass) {
   const auto& [group, topic, queue_id] = queue.of;
-  const auto stored = queue_bounds(context_, topic, queue_id);
+  const QueueReader::Source source = reader_.resolve(topic, queue_id);
+  const auto stored = reader_.bounds_of(source);
   if (!stored) {
     // The queue has never had a message. Store offset 0 for a group whose start is recorded nowhere
     // else, or it would begin behind the messages that arrive before its next pop.
@@ -546,8 +576,8 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
       break;
     }
     const PullResult read =
-        reader_.read(topic, queue_id, at, static_cast<std::int32_t>(pass.messages_left()),
-                     pass.bytes_left(), pass.filter, pass.budget);
+        reader_.read(source, at, static_cast<std::int32_t>(pass.messages_left()), pass.bytes_left(),
+                     pass.filter, pass.budget);
     if (pass.skips_cold && read.lagging) {
       pass.has_skipped_cold = true;
       break;

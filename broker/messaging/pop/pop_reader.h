@@ -13,8 +13,8 @@
 #include "broker/messaging/context.h"
 #include "broker/messaging/lite/lite_events.h"
 #include "broker/messaging/offset/consumer_offsets.h"
+#include "broker/messaging/pop/pop_place.h"
 #include "broker/messaging/pop/pop_queues.h"
-#include "broker/messaging/pop/pop_request.h"
 #include "broker/messaging/read/message_filter.h"
 #include "broker/messaging/read/queue_reader.h"
 #include "memory/memory_pressure.h"
@@ -48,7 +48,7 @@ class PopReader {
   };
   // Fills `batch` with messages for the request. A queue that yields none is still listed in
   // `batch` if the group's offset must advance there, for example past filtered-out messages.
-  Outcome read(const PopRequest& request, const MessageFilter& filter, PopBatch& batch);
+  Outcome read(PopPlace& pop, PopBatch& batch);
   // Advances the group's round robin past the queue that was read. A NOTIFICATION request consumes
   // nothing, so it leaves the round robin unchanged.
   void advance(PopRequest& request, const Outcome& outcome);
@@ -59,12 +59,16 @@ class PopReader {
  private:
   struct Source {
     PopTopic kind;
-    std::string topic;
+    std::string_view topic;
     std::int32_t queue_id;
+    bool is_changing;  // a change of the topic is not committed yet
+    const PopQueues::Idle* idle = nullptr;
   };
   struct Pass;
   enum class Wanted : std::uint8_t { kRedeliveriesFirst, kNewFirst, kOnlyNew, kOnlyRedeliveries };
-  void read_topic(Pass& pass);
+  void resolve(const PopRequest& request, PopTopics& topics) const;
+  bool is_changing(std::string_view topic) const;
+  void read_topic(const PopTopics& topics, Pass& pass);
   void read_in_turn(std::span<const Source> sources, Pass& pass);
   void read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
                   Pass& pass);
@@ -89,6 +93,7 @@ class PopReader {
   const std::size_t leases_max_;  // Limits the unacknowledged messages of all groups together.
   memory::PressureLimit pressure_limit_;
   RecentTable<PopRotation> rotations_;
+  std::vector<Source> sources_;  // scratch space for one read
 };
 
 }  // namespace gantry::broker

@@ -41,7 +41,7 @@ PullRequest as_pull(const PopRequest& request, std::string_view expression_type,
   pull.topic = request.topic;
   pull.queue_id = std::max(request.queue_id, 0);
   pull.sys_flag = PullRequest::kFlagSubscription;
-  pull.subscription = expression.empty() ? protocol::kSubscribeAll : expression;
+  pull.subscription = expression;
   pull.expression_type = expression_type;
   pull.user = request.user;
   pull.may_read = request.may_read;
@@ -103,9 +103,11 @@ PopService::PopService(MessagingContext& context, Quotas& quotas, GroupResolver&
       reader_(context, offsets, lite_events, queues_),
       log_(context),
       redelivery_timers_(context, scheduler, [this](const state::QueueKey& of) { wake(of); }),
-      polls_(context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); }),
+      polls_(
+          context.loop, context.clock, [this](HeldPop pop) { execute(std::move(pop)); },
+          [](PopPlace&) { return false; }),
       backlog_(
-          context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(pop); },
+          context.loop, context.clock, [this](const HeldPop& pop) { return must_wait(*pop); },
           [this](HeldPop pop) { resume_from_backlog(std::move(pop)); }) {
   context_.storage.add_observer(*this);
 }
@@ -119,7 +121,37 @@ PopService::~PopService() {
 
 std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_view expression_type,
                                              std::string_view expression, OnPopped done) {
-  const PullRequest pull = as_pull(request, expression_type, expression);
+  if (expression.empty()) expression = protocol::kSubscribeAll;
+  HeldPop pop = polls_.begin_request(PopPlace::key_of(request));
+  pop->request = std::move(request);
+  GANTRY_TRY(admit(*pop, expression_type, expression));
+  const PopRequest& admitted = pop->request;
+  if (!admitted.only_asks && !admitted.is_by_broker)
+    filters_.note({admitted.group, admitted.topic, true, expression_type, expression});
+  if (admitted.lite_consumer.empty()) on_demand_(admitted.group, admitted.topic);
+  pop->done = std::move(done);
+  pop->arrived_us = pop->first_arrived_us = context_.clock.steady_us();
+  pop->deadline_ms = saturating_add(pop->arrived_us / 1000, admitted.poll_ms);
+  if (uncommitted_.bytes() > kSmallPopResponseBytes || backlog_.has(admitted.session) ||
+      pop->is_congested()) {
+    backlog_.add(std::move(pop));
+  } else {
+    execute(std::move(pop));
+  }
+  return {};
+}
+
+// Applies the rules, unless they have admitted the same pop before and nothing has changed since.
+std::expected<void, Refusal> PopService::admit(PopPlace& pop, std::string_view type,
+                                               std::string_view expression) {
+  const PopRequest& request = pop.request;
+  const std::uint64_t version = rules_.version();
+  if (pop.admitted_at == version && !request.may_read && same_text(pop.expression_type, type) &&
+      same_text(pop.expression, expression)) {
+    return {};
+  }
+  pop.admitted_at = 0;
+  PullRequest pull = as_pull(request, type, expression);
   const auto allowed = rules_.may_pull(pull);
   if (!allowed) return std::unexpected<Refusal>(allowed.error());
   auto filter = rules_.filter_for(pull);
@@ -128,49 +160,41 @@ std::expected<void, Refusal> PopService::pop(PopRequest request, std::string_vie
     const auto admitted = context_.storage.offsets().admit(pull.group, pull.topic, pull.queue_id);
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
     groups_.find_or_create(request.group, request.user);
+  } else if (!request.may_read) {
+    pop.admitted_at = version;
   }
-  if (!request.only_asks && !request.is_by_broker) filters_.note(pull);
-  if (request.lite_consumer.empty()) on_demand_(request.group, request.topic);
-  const std::int64_t now_us = context_.clock.steady_us();
-  const std::int64_t deadline_ms = saturating_add(now_us / 1000, request.poll_ms);
-  HeldPop pop{.request = std::move(request),
-              .filter = *std::move(filter),
-              .done = std::move(done),
-              .deadline_ms = deadline_ms,
-              .arrived_us = now_us,
-              .first_arrived_us = now_us};
-  if (uncommitted_.bytes() > kSmallPopResponseBytes || backlog_.has(pop.request.session) ||
-      pop.is_congested()) {
-    backlog_.add(std::move(pop));
-  } else {
-    execute(std::move(pop));
-  }
+  pop.filter = *std::move(filter);
+  pop.expression_type.swap(pull.expression_type);
+  pop.expression.swap(pull.subscription);
   return {};
 }
 
 void PopService::on_session_ended(SessionId session) {
-  polls_.index().drop_session(session);
+  polls_.end_session(session);
   backlog_.drop_session(session);
 }
 
 void PopService::end_polls(SessionId session, std::string_view group) {
   std::vector<HeldPop> waiting;
-  polls_.index().take_of(session, group, waiting);
-  for (HeldPop& pop : waiting) respond(pop, ResponseCode::kPollingTimeout);
+  const auto is_ended = [&](const PopPlace& pop) {
+    return pop.request.session == session && pop.request.group == group;
+  };
+  polls_.index().take_if(is_ended, waiting);
+  for (HeldPop& pop : waiting) respond(*pop, ResponseCode::kPollingTimeout);
 }
 
-bool PopService::is_overdue(const HeldPop& pop) const {
+bool PopService::is_overdue(const PopPlace& pop) const {
   return context_.clock.steady_us() / 1000 - kLookOnMs >= pop.deadline_ms;
 }
 
-bool PopService::must_wait(const HeldPop& pop) const {
+bool PopService::must_wait(const PopPlace& pop) const {
   const bool has_enough = uncommitted_.bytes_of(pop.request.session) > kUncommittedBytesPerSession;
   return (has_enough || pop.is_congested()) && !is_overdue(pop);
 }
 
 void PopService::resume_from_backlog(HeldPop pop) {
-  if (pop.is_cancelled()) return;
-  if (is_overdue(pop)) return respond(pop, ResponseCode::kPollingTimeout);
+  if (pop->is_cancelled()) return;
+  if (is_overdue(*pop)) return respond(*pop, ResponseCode::kPollingTimeout);
   execute(std::move(pop));
 }
 
@@ -183,7 +207,7 @@ bool PopService::has_capacity_for(std::size_t bytes) const {
          context_.buffers->ensure_capacity(uncommitted_.bytes() + bytes);
 }
 
-PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
+PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance, PopPlace& pop,
                                            PopBatch& batch) {
   const std::uint32_t wanted = pop.request.messages_max;
   pop.request.messages_max = std::min(wanted, static_cast<std::uint32_t>(allowance.messages));
@@ -192,7 +216,7 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
   // skip the queues with such messages instead of waiting.
   pop.request.skips_cold =
       allowance.cold_line && !quotas_.reads.is_due(*allowance.cold_line, reader_of(pop.request));
-  PopReader::Outcome found = reader_.read(pop.request, pop.filter, batch);
+  PopReader::Outcome found = reader_.read(pop, batch);
   pop.request.skips_cold = false;
   pop.request.messages_max = wanted;
   pop.request.bytes_max = INT64_MAX;
@@ -203,22 +227,24 @@ PopReader::Outcome PopService::read_within(const ReadQuota::Allowance& allowance
 // yet, so waiting uses up no invisible time.
 void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
   ReadQuota& quota = quotas_.reads;
-  const std::int64_t deadline_ms = pop.deadline_ms + (pop.request.poll_ms == 0 ? kLookOnMs / 2 : 0);
-  ReadQuota::Waiter waiter{pop.request.session, reader_of(pop.request),          pop.request.group,
-                           deadline_ms,         quota.claim(line, pop.memory()), {}};
+  const std::int64_t deadline_ms =
+      pop->deadline_ms + (pop->request.poll_ms == 0 ? kLookOnMs / 2 : 0);
+  ReadQuota::Waiter waiter{
+      pop->request.session, reader_of(pop->request),          pop->request.group,
+      deadline_ms,          quota.claim(line, pop->memory()), {}};
   if (!waiter.claim) {
-    return respond(pop, ResponseCode::kPollingFull,
+    return respond(*pop, ResponseCode::kPollingFull,
                    numbered(Cause::kQuotaExceeded, "too many POP requests wait for a quota"));
   }
-  pop.ticket.passed |= line.bit();
-  pop.was_held = true;
-  pop.stall = nullptr;
+  pop->ticket.passed |= line.bit();
+  pop->was_held = true;
+  pop->stall = nullptr;
   waiter.resume = lifetime_.guard([this, pop = std::move(pop)](bool has_turn) mutable {
-    pop.arrived_us = context_.clock.steady_us();
-    if (has_turn && !pop.is_cancelled()) return execute(std::move(pop));
+    pop->arrived_us = context_.clock.steady_us();
+    if (has_turn && !pop->is_cancelled()) return execute(std::move(pop));
     note_rare<"a pop times out while it waits for a quota">();
-    wake_another(pop.request);
-    respond(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+    wake_another(pop->request);
+    respond(*pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   });
   quota.wait(line, std::move(waiter));
 }
@@ -227,27 +253,28 @@ void PopService::execute(HeldPop pop) {
   // While the pop waited, leadership might have moved or the group been deleted. Report an empty
   // poll, so that the client asks again.
   if (!context_.storage.leading() ||
-      context_.storage.proposals().find_group(pop.request.group) == nullptr) {
-    return respond(pop, ResponseCode::kPollingTimeout);
+      context_.storage.proposals().find_group(pop->request.group) == nullptr) {
+    return respond(*pop, ResponseCode::kPollingTimeout);
   }
   PopBatch batch;
   ReadQuota& quota = quotas_.reads;
   std::optional<ReadQuota::Allowance> allowance;
-  if (quotas_.any() && !pop.request.only_asks && !pop.request.is_by_broker)
-    allowance = quota.allowance(pop.ticket, pop.request.user, pop.request.topic, pop.request.group);
-  PopReader::Outcome found = allowance ? read_within(*allowance, pop, batch)
-                                       : reader_.read(pop.request, pop.filter, batch);
-  if (allowance && quota.limit_by_sources(pop.ticket, batch.records, *allowance))
-    found = read_within(*allowance, pop, batch = {});
+  if (quotas_.any() && !pop->request.only_asks && !pop->request.is_by_broker)
+    allowance =
+        quota.allowance(pop->ticket, pop->request.user, pop->request.topic, pop->request.group);
+  PopReader::Outcome found =
+      allowance ? read_within(*allowance, *pop, batch) : reader_.read(*pop, batch);
+  if (allowance && quota.limit_by_sources(pop->ticket, batch.records, *allowance))
+    found = read_within(*allowance, *pop, batch = {});
   const auto* const line = allowance ? allowance->line_for(batch.is_cold) : nullptr;
   if (line != nullptr && (batch.messages > 0 || found.missing || found.has_only_cold)) {
-    reader_.put_back(pop.request, batch);
+    reader_.put_back(pop->request, batch);
     return wait_for_quota(std::move(pop), *line);
   }
   if (found.missing) {
-    if (!may_stall(pop)) return;
-    reader_.advance(pop.request, found);
-    if (pop.request.only_asks) return fetch(std::move(pop), *found.missing);
+    if (!may_stall(*pop)) return;
+    reader_.advance(pop->request, found);
+    if (pop->request.only_asks) return fetch(std::move(pop), *found.missing);
     // First commit the offset past the filtered-out messages. Otherwise the next read would scan
     // them again, and might have to load them again too.
     return note_progress(std::move(found.gone), std::move(batch),
@@ -255,33 +282,33 @@ void PopService::execute(HeldPop pop) {
                            fetch(std::move(pop), std::move(missing));
                          });
   }
-  if (pop.request.only_asks) {
+  if (pop->request.only_asks) {
     // The client only asks whether messages exist. Also answer yes if the read stopped at its scan
     // limit (found.more), because reading again would get no further.
     if (batch.messages == 0 && !found.more) return hold(std::move(pop), false);
     drop_queues_without_messages(batch);
-    reader_.put_back(pop.request, batch);
-    pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
+    reader_.put_back(pop->request, batch);
+    pop->done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop->was_held});
     return;
   }
   // A forbidden message has bypassed the filter, so it must get no lease. A redelivery would hand
   // it out unfiltered once it is allowed.
-  if (const auto forbidden = first_forbidden(batch, pop.request.may_read)) {
-    reader_.put_back(pop.request, batch);
-    reader_.advance(pop.request, found);
-    return respond(pop, ResponseCode::kNoPermission, numbered(Cause::kNotAllowed, *forbidden));
+  if (const auto forbidden = first_forbidden(batch, pop->request.may_read)) {
+    reader_.put_back(pop->request, batch);
+    reader_.advance(pop->request, found);
+    return respond(*pop, ResponseCode::kNoPermission, numbered(Cause::kNotAllowed, *forbidden));
   }
   // Backpressure: consumers have not read enough of their earlier responses.
   if (batch.records.size() > kSmallPopResponseBytes && !has_capacity_for(batch.records.size())) {
-    reader_.put_back(pop.request, batch);
+    reader_.put_back(pop->request, batch);
     return hold(std::move(pop), true);
   }
-  reader_.advance(pop.request, found);
+  reader_.advance(pop->request, found);
   if (batch.messages > 0) {
     // The string can become a connection's send buffer. Free its spare capacity, because the memory
     // budget was checked only for its size().
     if (batch.records.size() >= kSharedBytesMin) batch.records.shrink_to_fit();
-    uncommitted_.add(pop.request.session, batch.records.size());
+    uncommitted_.add(pop->request.session, batch.records.size());
     if (allowance) quota.charge(*allowance, batch.messages, batch.records, batch.is_cold);
     std::vector<state::PopStep> steps = begin_takes(std::move(found.gone), batch);
     return log_.add(std::move(steps),
@@ -292,7 +319,7 @@ void PopService::execute(HeldPop pop) {
   }
   note_progress(std::move(found.gone), std::move(batch), [] {});
   if (found.no_capacity)
-    return respond(pop, ResponseCode::kSystemError, found.no_capacity->message);
+    return respond(*pop, ResponseCode::kSystemError, found.no_capacity->message);
   hold(std::move(pop), found.more);
 }
 
@@ -320,40 +347,40 @@ void PopService::note_progress(std::vector<state::PopStep> gone, PopBatch batch,
 }
 
 void PopService::fetch(HeldPop pop, Missing missing) {
-  if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop.deadline_ms) {
-    return respond(pop, ResponseCode::kPollingTimeout);
+  if (context_.clock.steady_us() / 1000 - kFetchOnMs > pop->deadline_ms) {
+    return respond(*pop, ResponseCode::kPollingTimeout);
   }
   fetch_missing(context_, std::move(missing),
                 lifetime_.guard([this, pop = std::move(pop)](const Result<void>& fetched) mutable {
                   // After a failed fetch, an ordinary pop runs again and skips the failing queue. A
                   // pop of lite topics reports the error.
-                  if (fetched || pop.request.lite_consumer.empty()) return execute(std::move(pop));
-                  respond(pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
+                  if (fetched || pop->request.lite_consumer.empty()) return execute(std::move(pop));
+                  respond(*pop, ResponseCode::kSystemBusy, numbered(fetched.error()));
                 }));
 }
 
 void PopService::hold(HeldPop pop, bool more) {
   const std::int64_t now_ms = context_.clock.steady_us() / 1000;
-  if (more && !is_overdue(pop)) {
-    if (!may_stall(pop)) return;
+  if (more && !is_overdue(*pop)) {
+    if (!may_stall(*pop)) return;
     soon_.push_back(std::move(pop));
     if (!soon_timer_) soon_timer_ = context_.loop.after(kSoon, [this] { run_soon(); });
     return;
   }
-  if (pop.deadline_ms <= now_ms) {
+  if (pop->deadline_ms <= now_ms) {
     ++context_.stats.get_miss;
-    return respond(pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
+    return respond(*pop, ResponseCode::kPollingTimeout, "NO_MESSAGE_IN_QUEUE");
   }
   if (!polls_.has_capacity()) {
-    return respond(pop, ResponseCode::kPollingFull,
+    return respond(*pop, ResponseCode::kPollingFull,
                    numbered(Cause::kBusy, "too many consumers are long polling"));
   }
-  polls_.hold(std::move(pop));
+  polls_.hold(std::move(pop), now_ms);
 }
 
 // Admits a pop that must wait for the disk or for buffer space. If too many are waiting, rejects
 // the pop and returns false.
-bool PopService::may_stall(HeldPop& pop) {
+bool PopService::may_stall(PopPlace& pop) {
   if (polls_.admit_stalled(pop)) return true;
   respond(pop, ResponseCode::kPollingFull,
           numbered(Cause::kBusy,
@@ -378,7 +405,7 @@ void PopService::end_takes(const PopBatch& batch) {
 }
 
 void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& applied) {
-  uncommitted_.remove(pop.request.session, batch.records.size());
+  uncommitted_.remove(pop->request.session, batch.records.size());
   bool whole = true;
   for (const PoppedQueue& queue : batch.queues) {
     whole = queues_.end_take(queue.of, queue.take, batch.term) && whole;
@@ -388,7 +415,7 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
     // kUnavailable means that leadership was lost. Report an empty poll, so that the client
     // retries.
     const bool led = applied.error().code == ErrorCode::kUnavailable;
-    return respond(pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
+    return respond(*pop, led ? ResponseCode::kPollingTimeout : ResponseCode::kSystemError,
                    numbered(applied.error()));
   }
   if (!whole) {
@@ -400,27 +427,27 @@ void PopService::hand_out(HeldPop pop, PopBatch batch, const Result<void>& appli
   // None of the messages could be leased. Retry the pop after a pause.
   if (batch.messages == 0) return hold(std::move(pop), true);
   for (const PoppedQueue& queue : batch.queues) {
-    pop.request.in_order ? ages_.forget(queue.of)
-                         : ages_.taken(queue.of, queue.take.to, context_.clock.steady_us());
+    pop->request.in_order ? ages_.forget(queue.of)
+                          : ages_.taken(queue.of, queue.take.to, context_.clock.steady_us());
   }
-  if (pop.request.is_by_broker) {
-    pop.done({.code = ResponseCode::kSuccess, .batch = &batch});
+  if (pop->request.is_by_broker) {
+    pop->done({.code = ResponseCode::kSuccess, .batch = &batch});
     return;
   }
-  count_delivery(context_, {.topic = pop.request.topic,
-                            .group = pop.request.group,
+  count_delivery(context_, {.topic = pop->request.topic,
+                            .group = pop->request.group,
                             .messages = batch.messages,
                             .bytes = batch.records.size(),
-                            .arrived_us = pop.arrived_us,
+                            .arrived_us = pop->arrived_us,
                             .popped_again = count_popped_again(batch),
-                            .shares_queues = !pop.request.in_order});
-  const bool full = batch.messages >= pop.request.messages_max || batch.is_cut_short;
+                            .shares_queues = !pop->request.in_order});
+  const bool full = batch.messages >= pop->request.messages_max || batch.is_cut_short;
   const bool got =
-      pop.done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop.was_held});
+      pop->done({.code = ResponseCode::kSuccess, .batch = &batch, .was_held = pop->was_held});
   if (!got) make_visible(batch);
-  if (got && deliveries_.is_active()) record_delivered(deliveries_, batch, pop.request.consumer);
+  if (got && deliveries_.is_active()) record_delivered(deliveries_, batch, pop->request.consumer);
   // A full batch may have left messages for another waiting consumer.
-  if (full) wake_another(pop.request);
+  if (full) wake_another(pop->request);
 }
 
 void PopService::wake_another(const PopRequest& request) {
@@ -462,7 +489,7 @@ void PopService::make_visible(const PopBatch& batch) {
   }
 }
 
-void PopService::respond(HeldPop& pop, ResponseCode code, std::string remark) {
+void PopService::respond(PopPlace& pop, ResponseCode code, std::string remark) {
   pop.done({.code = code, .remark = std::move(remark), .was_held = pop.was_held});
 }
 
@@ -615,7 +642,7 @@ void PopService::on_following() {
   std::vector<HeldPop> waiting = std::exchange(soon_, {});
   polls_.index().take_all(waiting);
   backlog_.take_all(waiting);
-  for (HeldPop& pop : waiting) respond(pop, ResponseCode::kPollingTimeout);
+  for (HeldPop& pop : waiting) respond(*pop, ResponseCode::kPollingTimeout);
 }
 
 }  // namespace gantry::broker

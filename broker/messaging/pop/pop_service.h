@@ -56,7 +56,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   // Responds to the session's long polls for this group, without messages.
   void end_polls(SessionId session, std::string_view group);
   // Counts the group's long polls for this queue, or for any queue if queue_id < 0.
-  std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) const {
+  std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) {
     return polls_.index().count(group, topic, queue_id);
   }
 
@@ -103,11 +103,13 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   // Ends the waiting requests with kPollingTimeout.
   void on_following() override;
   void on_stopping() override { on_following(); }
-  bool is_overdue(const HeldPop& pop) const;
-  bool must_wait(const HeldPop& pop) const;
+  std::expected<void, Refusal> admit(PopPlace& pop, std::string_view type,
+                                     std::string_view expression);
+  bool is_overdue(const PopPlace& pop) const;
+  bool must_wait(const PopPlace& pop) const;
   void resume_from_backlog(HeldPop pop);
   void execute(HeldPop pop);
-  PopReader::Outcome read_within(const ReadQuota::Allowance& allowance, HeldPop& pop,
+  PopReader::Outcome read_within(const ReadQuota::Allowance& allowance, PopPlace& pop,
                                  PopBatch& batch);
   void wait_for_quota(HeldPop pop, const ReadQuota::Line& line);
   bool has_capacity_for(std::size_t bytes) const;
@@ -122,7 +124,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void end_takes(const PopBatch& batch);
   void keep_taken(PopBatch& batch) const;
   void make_visible(const PopBatch& batch);
-  void respond(HeldPop& pop, protocol::ResponseCode code, std::string remark = {});
+  void respond(PopPlace& pop, protocol::ResponseCode code, std::string remark = {});
   // Wakes one of the group's long polls on this queue.
   void wake(const state::QueueKey& of);
   void wake_another(const PopRequest& request);
@@ -132,7 +134,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_plain_messages(std::span<const replog::PlainMessage> messages) override;
   void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
-  bool may_stall(HeldPop& pop);
+  bool may_stall(PopPlace& pop);
   void run_soon();
 
   MessagingContext& context_;
@@ -149,7 +151,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   PopLog log_;
   RedeliveryTimers redelivery_timers_;
   PopAges ages_;
-  LongPolls<HeldPop, HeldPops> polls_;
+  LongPolls<PopPlace, HeldPops> polls_;
   BacklogScheduler<HeldPop> backlog_;
   UncommittedResponses uncommitted_;
   std::vector<HeldPop> soon_;  // The pops to retry when soon_timer_ fires.

@@ -22,7 +22,7 @@ DeferredCopies::Pull& DeferredCopies::write_later(Pull pull) {
 
 void DeferredCopies::copy_in(runtime::WorkPool& pool, Pull pull, Finished copied) {
   bytes_ += pull.records->ranges.bytes();
-  const auto entry = in_pool_.insert(pull.held.request.session);
+  const auto entry = in_pool_.insert(pull.held->request.session);
   auto owned = std::make_unique<Pull>(std::move(pull));
   const auto copy = [job = owned.get()] {
     auto block = std::make_shared<std::string>();

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "base/lifetime.h"
-#include "broker/messaging/pull/held_pulls.h"
+#include "broker/messaging/pull/pull_place.h"
 #include "replog/record_ranges.h"
 #include "runtime/work_pool.h"
 

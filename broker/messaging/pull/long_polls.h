@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Long polling, for pulls and for POP: holds requests within a memory budget, and resumes them when
-// they are woken or time out. Log shard only.
+// Long polling, for pulls and for POP: gives each request its place, holds requests within a memory
+// budget, and resumes them when they are woken or time out. Log shard only.
 #pragma once
 
 #include <chrono>
@@ -13,41 +13,56 @@
 #include "broker/common/memory_budgets.h"
 #include "broker/common/session_id.h"
 #include "broker/common/wakeup_queue.h"
+#include "broker/messaging/pull/consumer_place.h"
 #include "memory/pool.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
 
 // `Index` is the class HeldPulls or HeldPops. It finds the requests that a new message wakes.
-template <class Request, class Index>
+template <class Place, class Index>
 class LongPolls {
  public:
-  LongPolls(runtime::Loop& loop, const Clock& clock, std::function<void(Request)> resume)
-      : clock_(clock),
-        index_(held_pull_bytes(runtime::process_limits().memory_bytes)),
+  using Request = PlacePtr<Place>;
+  // Says whether a waiting request must resume, although no message has woken it.
+  using HasNews = std::function<bool(Place&)>;
+
+  LongPolls(runtime::Loop& loop, const Clock& clock, std::function<void(Request)> resume,
+            HasNews has_news)
+      : loop_(loop),
+        clock_(clock),
+        has_news_(std::move(has_news)),
         stalled_(stalled_pull_bytes(runtime::process_limits().memory_bytes)),
-        woken_(loop, clock,
-               [&clock, resume = std::move(resume)](Request request) {
-                 request.arrived_us = clock.steady_us();
-                 resume(std::move(request));
-               }),
-        timeout_timer_(loop.every(kTimeoutSweepPeriod, [this] { resume_expired(); })) {}
+        places_(idle_place_bytes(runtime::process_limits().memory_bytes)),
+        index_(held_pull_bytes(runtime::process_limits().memory_bytes)),
+        woken_(loop, clock, std::move(resume)),
+        tick_timer_(
+            loop.every(std::chrono::milliseconds(Index::kTickMs), [this] { resume_due(); })) {}
+
+  Request begin_request(const PlaceKey& key) { return places_.take(key); }
+  // The session's waiting requests never resume.
+  void end_session(SessionId session) {
+    places_.end_session(session, [this](Place& place) {
+      if (place.is_waiting()) index_.remove(place);
+    });
+  }
 
   Index& index() { return index_; }
   const Index& index() const { return index_; }
 
   bool has_capacity() const { return index_.has_capacity() && !woken_.backpressured(); }
   // Holds the request until it is woken or its deadline passes.
-  void hold(Request request) {
-    request.was_held = true;
-    request.stall = nullptr;
-    index_.hold(std::move(request));
+  void hold(Request request, std::int64_t now_ms) {
+    if (request->has_lost_session()) return;
+    request->was_held = true;
+    request->stall = nullptr;
+    index_.hold(std::move(request), now_ms);
   }
   // Reserves memory for a stalled request: one that waits for the disk or for buffer space. Returns
   // false if the memory budget for such requests is used up.
-  bool admit_stalled(Request& request) {
-    if (!request.stall) request.stall = stalled_.claim(request.memory());
-    return static_cast<bool>(request.stall);
+  bool admit_stalled(Place& place) {
+    if (!place.stall) place.stall = stalled_.claim(place.memory());
+    return static_cast<bool>(place.stall);
   }
 
   // Calls `take(index, out)`, which moves the chosen requests into the vector `out`. They resume at
@@ -70,19 +85,21 @@ class LongPolls {
   }
 
  private:
-  static constexpr std::chrono::milliseconds kTimeoutSweepPeriod{100};
-
-  void resume_expired() {
-    if (index_.size() == 0) return;
-    index_.take_expired(clock_.steady_us() / 1000, woken_.added());
-    woken_.run();
+  void resume_due() {
+    if (index_.take_due(clock_.steady_us() / 1000, has_news_, woken_.added()))
+      more_timer_ = loop_.after(std::chrono::milliseconds(0), [this] { resume_due(); });
+    woken_.run_after_iteration();
   }
 
+  runtime::Loop& loop_;
   const Clock& clock_;
-  Index index_;
+  const HasNews has_news_;
   memory::Pool stalled_;
+  ConsumerPlaces<Place> places_;
+  Index index_;
   WakeupQueue<Request> woken_;
-  const std::unique_ptr<runtime::Timer> timeout_timer_;
+  const std::unique_ptr<runtime::Timer> tick_timer_;
+  std::unique_ptr<runtime::Timer> more_timer_;
 };
 
 }  // namespace gantry::broker

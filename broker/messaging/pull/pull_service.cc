@@ -16,7 +16,6 @@ namespace gantry::broker {
 namespace {
 
 using protocol::ResponseCode;
-constexpr std::chrono::milliseconds kAdvancedSweepPeriod{5000};
 constexpr std::chrono::milliseconds kBackpressurePeriod{5};
 constexpr std::size_t kSmallPullResponseBytes = 64 << 10;
 // Pulls that lag by more than this many messages are queued in backlog_. They are served in short
@@ -51,7 +50,7 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
   return ResponseCode::kSystemError;
 }
 
-void read_ahead_of(MessagingContext& context, const HeldPull& pull, const PullResult& result) {
+void read_ahead_of(MessagingContext& context, const PullPlace& pull, const PullResult& result) {
   const PullRequest& request = pull.request;
   const tier::ReadWindow window = context.history.cache().windows().note_read(
       hashed_key(request.group, request.topic, request.queue_id), result.has_finished_block);
@@ -63,16 +62,20 @@ void read_ahead_of(MessagingContext& context, const HeldPull& pull, const PullRe
 
 // After a rebalance, a queue's new consumer pulls again what the previous one had not finished.
 // With a filter, this pull's share of matches stands for all of those messages.
-void note_rewind(MessagingContext& context, const PullRequest& request, const PullResult& result) {
-  const state::OffsetManager& offsets = context.storage.offsets();
-  const auto pulled = offsets.query_pull_offset(request.group, request.topic, request.queue_id);
-  if (!pulled || *pulled <= request.offset || result.next_begin <= request.offset) return;
-  const auto committed = offsets.query(request.group, request.topic, request.queue_id);
+void note_rewind(MessagingContext& context, const PullRequest& request, QueueOffset pulled,
+                 const PullResult& result) {
+  if (pulled <= request.offset || result.next_begin <= request.offset) return;
+  const auto committed =
+      context.storage.offsets().query(request.group, request.topic, request.queue_id);
   const std::int64_t rewound =
-      *pulled - std::max(request.offset, committed.value_or(request.offset));
+      pulled - std::max(request.offset, committed.value_or(request.offset));
   if (rewound <= 0) return;
   count_rewound(context, request.topic, request.group,
                 rewound * result.messages / (result.next_begin - request.offset));
+}
+
+void fail(PullPlace& pull, const PullResponse& response) {
+  pull.receiver->respond(pull.request, response);
 }
 
 }  // namespace
@@ -89,57 +92,47 @@ PullService::PullService(MessagingContext& context, Quotas& quotas, GroupResolve
       stale_offsets_(stale_offsets),
       deliveries_(deliveries),
       reader_(context),
-      polls_(context.loop, context.clock,
-             [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); }),
+      polls_(
+          context.loop, context.clock,
+          [this](HeldPull pull) { execute(std::move(pull), Pass::kWoken); },
+          [this](PullPlace& pull) { return has_news(pull); }),
       backlog_(
           context.loop, context.clock,
           [this](const HeldPull& pull) {
-            return pull.is_congested() || copies_.has_job_of(pull.request.session);
+            return pull->receiver->is_congested() || copies_.has_job_of(pull->request.session);
           },
           [this](HeldPull pull) { execute(std::move(pull), Pass::kFirst); }),
       copies_(context.loop, [this](DeferredCopies::Pull& pull, bool is_copied) {
         if (!is_copied) return retry_on_shard(std::move(pull.held));
-        count_response(pull.held, pull.result.messages, pull.records->ranges.bytes());
-        if (deliveries_.is_active()) record(pull.held.request, pull.result);
+        count_response(*pull.held, pull.result.messages, pull.records->ranges.bytes());
+        if (deliveries_.is_active()) record(pull.held->request, pull.result);
       }) {
   context_.storage.add_observer(*this);
-  advanced_timer_ = context_.loop.every(kAdvancedSweepPeriod, [this] { sweep_advanced(); });
 }
 
 PullService::~PullService() { context_.storage.remove_observer(*this); }
 
-std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled done,
-                                                   Congested congested) {
-  copies_.collect();
+HeldPull PullService::begin_pull(const PlaceKey& key) {
+  copies_.collect();  // this frees the place if the previous pull has been copied
+  return polls_.begin_request(key);
+}
+
+std::expected<void, PullRefusal> PullService::pull(HeldPull pull) {
   if (pulls_on_shard_ > 0) --pulls_on_shard_;
-  const auto allowed = rules_.may_pull(request);
-  if (!allowed) return std::unexpected(allowed.error());
-  if (request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
-    // The pull also commits a consumer offset. Reject the pull if that offset cannot be stored,
-    // because otherwise the consumer would lose its progress without noticing.
-    const auto admitted =
-        context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
-    if (!admitted) return std::unexpected(refusal_of(admitted.error()));
-  }
-  auto filter = rules_.filter_for(request);
-  if (!filter) return std::unexpected(std::move(filter).error());
-  if (allowed->is_new_group) groups_.find_or_create(request.group, request.user);
-  filters_.note(request);
-  // Free these strings: they may be large, and the filter no longer needs them.
-  std::string().swap(request.subscription);
-  std::string().swap(request.expression_type);
+  GANTRY_TRY(admit(*pull));
+  const PullRequest& request = pull->request;
+  filters_.note({request.group, request.topic, request.has(PullRequest::kFlagSubscription),
+                 request.expression_type, request.subscription});
   // Commit the offset now. If that were done after long polling, it could overwrite a newer offset
   // that the consumer has committed in the meantime.
-  commit_offset(request);
-  HeldPull pull{.request = std::move(request),
-                .filter = std::move(*filter),
-                .done = std::move(done),
-                .congested = std::move(congested),
-                .arrived_us = context_.clock.steady_us()};
+  commit_offset(*pull);
+  pull->read_from = request.offset;
+  pull->arrived_us = context_.clock.steady_us();
+  const index::ConsumeQueue* const queue = pull->resolved.queue.location.local;
+  const bool has_backlog = queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
   // If this session has queued pulls, queue this one behind them. Pulls that jump the queue could
   // keep the connection congested, and starve the queued ones.
-  if (backlog_.has(pull.request.session) || copies_.has_job_of(pull.request.session) ||
-      has_backlog(pull.request)) {
+  if (has_backlog || backlog_.has(request.session) || copies_.has_job_of(request.session)) {
     backlog_.add(std::move(pull));
   } else {
     execute(std::move(pull), Pass::kFirst);
@@ -147,48 +140,100 @@ std::expected<void, PullRefusal> PullService::pull(PullRequest request, OnPulled
   return {};
 }
 
-bool PullService::has_backlog(const PullRequest& request) const {
-  const auto* queue = context_.storage.queues().find(request.topic, request.queue_id);
-  return queue != nullptr && request.offset.v < queue->max().v - kBacklogMessages;
+// Applies the rules, unless they have admitted the same pull before and nothing has changed since.
+std::expected<void, PullRefusal> PullService::admit(PullPlace& pull) {
+  const PullRequest& request = pull.request;
+  const std::uint64_t version = rules_.version();
+  const bool is_known = pull.admitted_at == version && !request.may_read;
+  PullPermit permit;
+  if (!is_known) {
+    pull.admitted_at = 0;
+    const auto allowed = rules_.may_pull(request);
+    if (!allowed) return std::unexpected(allowed.error());
+    permit = *allowed;
+  }
+  resolve(pull);
+  const bool has_offset = pull.resolved.offsets != nullptr && pull.resolved.offsets->is_plain();
+  if (!has_offset && request.has(PullRequest::kFlagCommitOffset) && context_.storage.leading()) {
+    // The pull also commits a consumer offset. Reject the pull if that offset cannot be stored,
+    // because otherwise the consumer would lose its progress without noticing.
+    const auto admitted =
+        context_.storage.offsets().admit(request.group, request.topic, request.queue_id);
+    if (!admitted) return std::unexpected(refusal_of(admitted.error()));
+  }
+  if (is_known) return {};
+  auto filter = rules_.filter_for(request);
+  if (!filter) return std::unexpected(std::move(filter).error());
+  pull.filter = *std::move(filter);
+  if (permit.is_new_group) {
+    groups_.find_or_create(request.group, request.user);
+  } else if (!request.may_read) {
+    pull.admitted_at = version;
+  }
+  return {};
+}
+
+void PullService::resolve(PullPlace& pull) {
+  const std::uint64_t version = resolution_version(context_);
+  if (pull.resolved.version == version) return;
+  const PullRequest& request = pull.request;
+  const auto* const topic = context_.storage.proposals().find_topic(request.topic);
+  const auto* const group = context_.storage.proposals().find_group(request.group);
+  pull.resolved = {.version = version,
+                   .queue = reader_.resolve(request.topic, request.queue_id),
+                   .group_sys_flag = group != nullptr ? group->group_sys_flag : 0,
+                   .topic_sys_flag = topic != nullptr ? topic->topic_sys_flag : 0};
+}
+
+// Whether the queue has grown, although no matching message has woken the pull.
+bool PullService::has_news(PullPlace& pull) {
+  resolve(pull);
+  return reader_.bounds_of(pull.resolved.queue).value_or(QueueBounds()).max > pull.request.offset;
 }
 
 // Stores the consumer offset that a pull carries. A follower ignores it, like a RocketMQ slave.
 // That loses nothing, because the client also sends its offsets to the leader separately.
-void PullService::commit_offset(const PullRequest& request) {
-  if (request.has(PullRequest::kFlagCommitOffset) && request.commit_offset.v >= 0 &&
-      context_.storage.leading() && stale_offsets_.admit_commit(request)) {
+void PullService::commit_offset(PullPlace& pull) {
+  const PullRequest& request = pull.request;
+  if (!request.has(PullRequest::kFlagCommitOffset) || request.commit_offset.v < 0 ||
+      !context_.storage.leading() || !stale_offsets_.admit_commit(request)) {
+    return;
+  }
+  state::OffsetCursor* const cursor = pull.resolved.offsets;
+  if (cursor == nullptr || deliveries_.is_active() ||
+      !context_.storage.offsets().try_commit(*cursor, request.commit_offset)) {
     deliveries_.commit(request.group, request.topic, request.queue_id, request.commit_offset);
   }
 }
 
 void PullService::fetch(HeldPull pull, Missing missing) {
-  if (!may_stall(pull)) return;
+  if (!may_stall(*pull)) return;
   auto fetched =
       lifetime_.guard([this, pull = std::move(pull)](const Result<void>& outcome) mutable {
         if (!outcome)
-          return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
+          return fail(*pull, {.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});
         // Read at once if possible, because the fetched data may soon leave the cache.
-        if (!pull.is_congested()) return execute(std::move(pull), Pass::kWoken);
-        pull.stall = nullptr;
+        if (!pull->receiver->is_congested()) return execute(std::move(pull), Pass::kWoken);
+        pull->stall = nullptr;
         backlog_.add(std::move(pull));
       });
   fetch_missing(context_, std::move(missing), std::move(fetched));
 }
 
-PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* allowance) {
+PullResult PullService::read(const PullPlace& pull, const ReadQuota::Allowance* allowance) {
   const PullRequest& request = pull.request;
-  auto reset =
-      context_.storage.offsets().take_pending_reset(request.group, request.topic, request.queue_id);
-  if (!reset) reset = stale_offsets_.redirect(request);
+  std::optional<QueueOffset> reset;
+  if (pull.resolved.offsets == nullptr || !pull.resolved.offsets->is_plain()) {
+    reset = context_.storage.offsets().take_pending_reset(request.group, request.topic,
+                                                          request.queue_id);
+  }
+  if (!reset && stale_offsets_.has_forks()) reset = stale_offsets_.redirect(request);
   if (reset) {
-    PullResult result;
-    result.status = PullStatus::kOffsetReset;
-    result.next_begin = *reset;
-    if (const auto queue = queue_bounds(context_, request.topic, request.queue_id)) {
-      result.min = queue->min;
-      result.max = queue->max;
-    }
-    return result;
+    const QueueBounds queue = reader_.bounds_of(pull.resolved.queue).value_or(QueueBounds());
+    return {.status = PullStatus::kOffsetReset,
+            .next_begin = *reset,
+            .min = queue.min,
+            .max = queue.max};
   }
   std::int32_t messages = request.max_messages, bytes = request.max_bytes;
   if (allowance != nullptr) {
@@ -196,8 +241,8 @@ PullResult PullService::read(const HeldPull& pull, const ReadQuota::Allowance* a
     bytes = bytes > 0 ? std::min(bytes, allowance->bytes) : allowance->bytes;
   }
   FilterBudget budget = FilterBudget::for_request();
-  return reader_.read(request.topic, request.queue_id, pull.read_from, messages, bytes, pull.filter,
-                      budget, copying_for(pull, allowance));
+  return reader_.read(pull.resolved.queue, pull.read_from, messages, bytes, pull.filter, budget,
+                      copying_for(pull, allowance));
 }
 
 // Queues the pull until read quota is available. On a timeout, the client is told to retry the same
@@ -206,66 +251,68 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
                                  const PullResult& found) {
   ReadQuota& quota = quotas_.reads;
   ReadQuota::Waiter waiter{
-      pull.request.session,
-      {hashed_key(pull.request.group, pull.request.topic, pull.request.queue_id),
-       pull.request.session},
-      pull.request.group,
-      pull.deadline_ms,
-      quota.claim(line, pull.memory()),
+      pull->request.session,
+      {hashed_key(pull->request.group, pull->request.topic, pull->request.queue_id),
+       pull->request.session},
+      pull->request.group,
+      pull->deadline_ms,
+      quota.claim(line, pull->memory()),
       {}};
-  if (!waiter.claim) return pull.done({.code = ResponseCode::kFlowControl});
+  if (!waiter.claim) return fail(*pull, {.code = ResponseCode::kFlowControl});
   if (waiter.deadline_ms == 0) {
     const std::int64_t poll_ms =
-        pull.request.has(PullRequest::kFlagSuspend) ? pull.request.suspend_timeout_ms : 0;
-    waiter.deadline_ms = pull.deadline_ms =
+        pull->request.has(PullRequest::kFlagSuspend) ? pull->request.suspend_timeout_ms : 0;
+    waiter.deadline_ms = pull->deadline_ms =
         saturating_add(context_.clock.steady_us() / 1000, std::max(poll_ms, kQuotaWaitMinMs));
   }
-  pull.ticket.passed |= line.bit();
-  pull.was_held = true;
-  pull.stall = nullptr;
+  pull->ticket.passed |= line.bit();
+  pull->was_held = true;
+  pull->stall = nullptr;
   waiter.resume = lifetime_.guard(
       [this, pull = std::move(pull), min = found.min, max = found.max](bool has_turn) mutable {
-        pull.arrived_us = context_.clock.steady_us();
+        pull->arrived_us = context_.clock.steady_us();
         if (has_turn) return execute(std::move(pull), Pass::kWoken);
         note_rare<"a pull times out while it waits for a quota">();
+        resolve(*pull);
         PullResult nothing;
         nothing.status = PullStatus::kNoMatchedMessage;
-        nothing.next_begin = pull.read_from;
+        nothing.next_begin = pull->read_from;
         nothing.min = min;
         nothing.max = max;
-        respond(pull, nothing, ResponseCode::kPullRetryImmediately);
+        respond(*pull, nothing, ResponseCode::kPullRetryImmediately);
       });
   quota.wait(line, std::move(waiter));
 }
 
 void PullService::execute(HeldPull pull, Pass pass) {
-  const PullRequest& request = pull.request;
+  resolve(*pull);
+  const PullRequest& request = pull->request;
   ReadQuota& quota = quotas_.reads;
   std::optional<ReadQuota::Allowance> allowance;
   if (quotas_.any())
-    allowance = quota.allowance(pull.ticket, pull.request.user, request.topic, request.group);
-  PullResult result = read(pull, allowance ? &*allowance : nullptr);
+    allowance = quota.allowance(pull->ticket, pull->request.user, request.topic, request.group);
+  PullResult result = read(*pull, allowance ? &*allowance : nullptr);
   if (result.is_uncopied) return defer_copy(std::move(pull), std::move(result));
-  if (allowance && quota.limit_by_sources(pull.ticket, result.records, *allowance))
-    result = read(pull, &*allowance);
+  if (allowance && quota.limit_by_sources(pull->ticket, result.records, *allowance))
+    result = read(*pull, &*allowance);
   if (allowance && (result.messages > 0 || result.missing)) {
     if (const auto* const line = allowance->line_for(result.lagging))
       return wait_for_quota(std::move(pull), *line, result);
   }
-  if (result.is_offloaded) read_ahead_of(context_, pull, result);
+  if (result.is_offloaded) read_ahead_of(context_, *pull, result);
   if (result.missing) {
-    if (result.next_begin > pull.read_from) pull.futile_fetches = 0;
+    if (result.next_begin > pull->read_from) pull->futile_fetches = 0;
     const bool is_offloaded = std::holds_alternative<tier::Piece>(*result.missing);
-    if (++pull.futile_fetches > (is_offloaded ? kFutileDownloadsMax : kFutileFetchesMax)) {
-      return pull.done({.code = ResponseCode::kSystemBusy});
+    if (++pull->futile_fetches > (is_offloaded ? kFutileDownloadsMax : kFutileFetchesMax)) {
+      return fail(*pull, {.code = ResponseCode::kSystemBusy});
     }
-    pull.read_from = result.next_begin;
+    pull->read_from = result.next_begin;
     return fetch(std::move(pull), *std::move(result.missing));
   }
-  pull.futile_fetches = 0;
+  pull->futile_fetches = 0;
   // The read can reach the queue's end after skipping filtered-out messages. Report "no match"
   // then, so that the client at once pulls again from the end.
-  if (result.status == PullStatus::kOffsetOverflowOne && pull.read_from > request.offset) {
+  if (result.status == PullStatus::kOffsetOverflowOne && pull->read_from > request.offset) {
     result.status = PullStatus::kNoMatchedMessage;
   }
   const ResponseCode code = response_code(result.status, request.offset);
@@ -274,14 +321,14 @@ void PullService::execute(HeldPull pull, Pass pass) {
     const std::int64_t hold_ms = context_.config.long_polling_enable
                                      ? request.suspend_timeout_ms
                                      : context_.config.short_polling_time_mills;
-    pull.deadline_ms = saturating_add(context_.clock.steady_us() / 1000, hold_ms);
-    polls_.hold(std::move(pull));
-    return;
+    const std::int64_t now_ms = context_.clock.steady_us() / 1000;
+    pull->deadline_ms = saturating_add(now_ms, hold_ms);
+    return polls_.hold(std::move(pull), now_ms);
   }
   complete(std::move(pull), result, code, allowance ? &*allowance : nullptr);
 }
 
-Copying PullService::copying_for(const HeldPull& pull,
+Copying PullService::copying_for(const PullPlace& pull,
                                  const ReadQuota::Allowance* allowance) const {
   if (pull.has_failed_copy) return Copying::kOneByOne;
   // A quota must be charged before the next pull reads its allowance.
@@ -298,30 +345,32 @@ void PullService::defer_copy(HeldPull pull, PullResult result) {
   // A small response needs no check of the memory budget, so it need not return to the shard. After
   // a fork, though, the shard must know exactly which offsets it has served. The history needs
   // the records too, if a filter has left gaps between their offsets.
-  const bool history_needs_records = result.next_begin - pull.request.offset != result.messages &&
-                                     deliveries_.records(pull.request.topic);
+  const bool history_needs_records = result.next_begin - pull->request.offset != result.messages &&
+                                     deliveries_.records(pull->request.topic);
   if (!history_needs_records && records->ranges.bytes() <= kSmallPullResponseBytes &&
-      pull.request.accepts_uncopied &&
-      !stale_offsets_.is_guarded({pull.request.group, pull.request.topic, pull.request.queue_id})) {
-    note_pulled(pull, result);
+      pull->request.accepts_uncopied &&
+      !stale_offsets_.is_guarded(
+          {pull->request.group, pull->request.topic, pull->request.queue_id})) {
+    note_pulled(*pull, result);
     DeferredCopies::Pull& kept = copies_.write_later({std::move(pull), std::move(result), records});
     UncopiedRecords uncopied(records);
-    return respond(kept.held, kept.result, ResponseCode::kSuccess, &uncopied);
+    return respond(*kept.held, kept.result, ResponseCode::kSuccess, &uncopied);
   }
   copies_.copy_in(*context_.pool, {std::move(pull), std::move(result), records},
                   [this, topics = context_.storage.state().topics().data_version()](
                       DeferredCopies::Pull& job, bool is_copied) {
                     // The session's later pulls have waited, so that their responses do not
                     // overtake this one.
-                    backlog_.resume(job.held.request.session);
+                    backlog_.resume(job.held->request.session);
                     // Start over if the topic might have been deleted, or if the group's offset was
                     // reset meanwhile.
-                    const PullRequest& request = job.held.request;
+                    const PullRequest& request = job.held->request;
                     if (!is_copied || topics != context_.storage.state().topics().data_version() ||
                         context_.storage.offsets().has_pending_reset(request.group, request.topic,
                                                                      request.queue_id)) {
                       return retry_on_shard(std::move(job.held));
                     }
+                    resolve(*job.held);
                     complete(std::move(job.held), job.result, ResponseCode::kSuccess, nullptr);
                   });
 }
@@ -330,26 +379,28 @@ void PullService::retry_on_shard(HeldPull pull) {
   // The next pulls probably need the disk too. They would lose time by failing on another thread.
   constexpr int kPullsAfterFailure = 64;
   pulls_on_shard_ = kPullsAfterFailure;
-  pull.has_failed_copy = true;
+  pull->has_failed_copy = true;
   execute(std::move(pull), Pass::kWoken);
 }
 
-void PullService::note_pulled(const HeldPull& pull, const PullResult& result) {
+void PullService::note_pulled(PullPlace& pull, const PullResult& result) {
   const PullRequest& request = pull.request;
-  const QueueOffset next = result.next_begin;
-  if (request.group != protocol::kToolsGroup) {
+  state::OffsetCursor*& cursor = pull.resolved.offsets;
+  if (cursor == nullptr && request.group != protocol::kToolsGroup)
+    cursor = context_.storage.offsets().keep(request.group, request.topic, request.queue_id);
+  if (cursor != nullptr) {
+    const QueueOffset pulled = std::exchange(cursor->pulled, result.next_begin);
     // After a failed copy, the earlier attempt has moved the pull offset but delivered nothing.
-    if (result.messages > 0 && !pull.has_failed_copy) note_rewind(context_, request, result);
-    context_.storage.offsets().commit_pull_offset(request.group, request.topic, request.queue_id,
-                                                  next);
+    if (result.messages > 0 && !pull.has_failed_copy)
+      note_rewind(context_, request, pulled, result);
   }
-  stale_offsets_.note_served(request, next);
+  if (stale_offsets_.has_forks()) stale_offsets_.note_served(request, result.next_begin);
 }
 
 void PullService::complete(HeldPull pull, PullResult& result, ResponseCode code,
                            const ReadQuota::Allowance* allowance) {
   if (!has_capacity_for(result)) {
-    if (!may_stall(pull)) return;
+    if (!may_stall(*pull)) return;
     backpressured_.push_back(std::move(pull));
     if (!backpressure_timer_) {
       backpressure_timer_ =
@@ -357,19 +408,19 @@ void PullService::complete(HeldPull pull, PullResult& result, ResponseCode code,
     }
     return;
   }
-  note_pulled(pull, result);
-  count_response(pull, result.messages, result.records.size());
+  note_pulled(*pull, result);
+  count_response(*pull, result.messages, result.records.size());
   if (allowance != nullptr)
     quotas_.reads.charge(*allowance, result.messages, result.records, result.lagging);
   reader_.share(result);
-  respond(pull, result, code);
+  respond(*pull, result, code);
 }
 
 // Counts the pull toward the limit on pulls that wait for the disk, the bucket or buffer space. If
 // the limit is reached, responds with kSystemBusy and returns false.
-bool PullService::may_stall(HeldPull& pull) {
+bool PullService::may_stall(PullPlace& pull) {
   if (polls_.admit_stalled(pull)) return true;
-  pull.done({.code = ResponseCode::kSystemBusy});
+  fail(pull, {.code = ResponseCode::kSystemBusy});
   return false;
 }
 
@@ -381,7 +432,8 @@ bool PullService::has_capacity_for(const PullResult& result) const {
 }
 
 void PullService::serve_backpressured() {
-  const std::int64_t end_us = context_.clock.steady_us() + WakeupQueue<HeldPull>::kIterationUs;
+  const std::int64_t end_us =
+      context_.clock.steady_us() + std::chrono::microseconds(kBackpressurePeriod).count();
   for (std::size_t left = backpressured_.size(); left > 0; left = backpressured_.size()) {
     if (!context_.buffers->ensure_capacity(kSmallPullResponseBytes)) return;
     HeldPull pull = std::move(backpressured_.front());
@@ -395,10 +447,10 @@ void PullService::serve_backpressured() {
 }
 
 void PullService::on_session_ended(SessionId session) {
-  polls_.index().drop_session(session);
+  polls_.end_session(session);
   backlog_.drop_session(session);
   std::erase_if(backpressured_,
-                [&](const HeldPull& pull) { return pull.request.session == session; });
+                [&](const HeldPull& pull) { return pull->request.session == session; });
 }
 
 // Returns the brokerId from which a consumer should read messages that are no longer in memory.
@@ -421,7 +473,7 @@ std::int64_t PullService::reader_of_old_messages(const replog::RaftStatus& statu
   return best;
 }
 
-std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResult& result) const {
+std::int64_t PullService::suggested_broker(const PullPlace& pull, const PullResult& result) const {
   if (!context_.config.slave_read_enable) return 0;
   const auto* group = context_.storage.proposals().find_group(pull.request.group);
   if (group == nullptr) return 0;
@@ -430,7 +482,7 @@ std::int64_t PullService::suggested_broker(const HeldPull& pull, const PullResul
   return result.lagging ? reader_of_old_messages(context_.storage.raft()) : group->broker_id;
 }
 
-void PullService::count_response(const HeldPull& pull, std::uint32_t messages, std::size_t bytes) {
+void PullService::count_response(const PullPlace& pull, std::uint32_t messages, std::size_t bytes) {
   if (messages == 0) {
     ++context_.stats.get_miss;
     return;
@@ -442,20 +494,17 @@ void PullService::count_response(const HeldPull& pull, std::uint32_t messages, s
                             .arrived_us = pull.arrived_us});
 }
 
-void PullService::respond(HeldPull& pull, const PullResult& result, ResponseCode code,
+void PullService::respond(PullPlace& pull, const PullResult& result, ResponseCode code,
                           UncopiedRecords* uncopied) {
-  const auto* topic = context_.storage.proposals().find_topic(pull.request.topic);
-  const auto* group = context_.storage.proposals().find_group(pull.request.group);
-  bool is_withheld = false;
-  pull.done({.code = code,
-             .result = result,
-             .next_from = suggested_broker(pull, result),
-             .group_sys_flag = group != nullptr ? group->group_sys_flag : 0,
-             .topic_sys_flag = topic != nullptr ? topic->topic_sys_flag : 0,
-             .was_held = pull.was_held,
-             .uncopied = uncopied,
-             .is_withheld = &is_withheld});
-  if (deliveries_.is_active() && uncopied == nullptr && !is_withheld) record(pull.request, result);
+  const bool is_delivered =
+      pull.receiver->respond(pull.request, {.code = code,
+                                            .result = &result,
+                                            .next_from = suggested_broker(pull, result),
+                                            .group_sys_flag = pull.resolved.group_sys_flag,
+                                            .topic_sys_flag = pull.resolved.topic_sys_flag,
+                                            .was_held = pull.was_held,
+                                            .uncopied = uncopied});
+  if (deliveries_.is_active() && uncopied == nullptr && is_delivered) record(pull.request, result);
 }
 
 void PullService::record(const PullRequest& request, const PullResult& result) {
@@ -502,22 +551,12 @@ void PullService::on_light_message(std::string_view queue, QueueOffset offset,
   });
 }
 
-void PullService::sweep_advanced() {
-  if (polls_.index().size() == 0) return;
-  const auto has_advanced = [this](std::string_view topic, std::int32_t queue_id,
-                                   QueueOffset offset) {
-    return queue_bounds(context_, topic, queue_id).value_or(QueueBounds()).max > offset;
-  };
-  polls_.resume_now(
-      [&](HeldPulls& held, std::vector<HeldPull>& out) { held.take_advanced(has_advanced, out); });
-}
-
 void PullService::on_following() { polls_.resume_all(); }
 
 void PullService::send_away() {
   std::vector<HeldPull> pulls;
-  polls_.index().take_movable(pulls);
-  for (HeldPull& pull : pulls) pull.done({.code = ResponseCode::kGoAway, .was_held = true});
+  polls_.index().take_if([](const PullPlace& pull) { return pull.request.can_go_away; }, pulls);
+  for (HeldPull& pull : pulls) fail(*pull, {.code = ResponseCode::kGoAway, .was_held = true});
 }
 
 }  // namespace gantry::broker

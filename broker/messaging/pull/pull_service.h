@@ -28,10 +28,10 @@ class PullService final : private LifecycleListener, private storage::CommitObse
               GroupFilters& filters, StaleOffsets& stale_offsets, DeliveryRecorder& deliveries);
   ~PullService() override;
 
-  // `done` runs once, unless the pull is rejected or its session ends first. It runs again if it
-  // got UncopiedRecords whose copy has failed.
-  std::expected<void, PullRefusal> pull(PullRequest request, OnPulled done,
-                                        Congested congested = {});
+  // Begins a pull in the consumer's place. The caller fills in the place's request, gives the place
+  // a receiver if it has none, and calls pull().
+  HeldPull begin_pull(const PlaceKey& key);
+  std::expected<void, PullRefusal> pull(HeldPull pull);
   std::size_t held() const { return polls_.index().size(); }
   // Answers long polls with GO_AWAY, which makes clients reconnect at once. Skips clients that do
   // not support it. Closing the connection instead would stall Apache's client for 1 to 30 s.
@@ -44,36 +44,39 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   void on_stopping() override { on_following(); }
   enum class Pass : std::uint8_t { kFirst, kWoken };
 
-  bool has_backlog(const PullRequest& request) const;
-  void commit_offset(const PullRequest& request);
+  std::expected<void, PullRefusal> admit(PullPlace& pull);
+  // Brings pull.resolved up to date. Call it whenever other work might have run since the last
+  // time.
+  void resolve(PullPlace& pull);
+  bool has_news(PullPlace& pull);
+  void commit_offset(PullPlace& pull);
   void fetch(HeldPull pull, Missing missing);
   void execute(HeldPull pull, Pass pass);
-  PullResult read(const HeldPull& pull, const ReadQuota::Allowance* allowance);
-  Copying copying_for(const HeldPull& pull, const ReadQuota::Allowance* allowance) const;
+  PullResult read(const PullPlace& pull, const ReadQuota::Allowance* allowance);
+  Copying copying_for(const PullPlace& pull, const ReadQuota::Allowance* allowance) const;
   // Lets a socket thread copy the records of `result`.
   void defer_copy(HeldPull pull, PullResult result);
   void retry_on_shard(HeldPull pull);
-  void note_pulled(const HeldPull& pull, const PullResult& result);
+  void note_pulled(PullPlace& pull, const PullResult& result);
   // Counts the pull and responds, unless it has to wait for buffer space.
   void complete(HeldPull pull, PullResult& result, protocol::ResponseCode code,
                 const ReadQuota::Allowance* allowance);
   void wait_for_quota(HeldPull pull, const ReadQuota::Line& line, const PullResult& found);
-  void respond(HeldPull& pull, const PullResult& result, protocol::ResponseCode code,
+  void respond(PullPlace& pull, const PullResult& result, protocol::ResponseCode code,
                UncopiedRecords* uncopied = nullptr);
   void record(const PullRequest& request, const PullResult& result);
-  void count_response(const HeldPull& pull, std::uint32_t messages, std::size_t bytes);
+  void count_response(const PullPlace& pull, std::uint32_t messages, std::size_t bytes);
   static std::int64_t reader_of_old_messages(const replog::RaftStatus& status);
-  std::int64_t suggested_broker(const HeldPull& pull, const PullResult& result) const;
+  std::int64_t suggested_broker(const PullPlace& pull, const PullResult& result) const;
 
   void on_light_message(std::string_view queue, QueueOffset offset,
                         const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_message(const protocol::RecordView& record, std::int64_t tags_code) override;
   void on_plain_messages(std::span<const replog::PlainMessage> messages) override;
   void on_committed(LogPosition /*position*/) override { polls_.index().renew_budget(); }
-  bool may_stall(HeldPull& pull);
+  bool may_stall(PullPlace& pull);
   bool has_capacity_for(const PullResult& result) const;
   void serve_backpressured();
-  void sweep_advanced();
 
   MessagingContext& context_;
   Quotas& quotas_;
@@ -83,13 +86,12 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   StaleOffsets& stale_offsets_;
   DeliveryRecorder& deliveries_;
   QueueReader reader_;
-  LongPolls<HeldPull, HeldPulls> polls_;
+  LongPolls<PullPlace, HeldPulls> polls_;
   BacklogScheduler<HeldPull> backlog_;
   // Pulls whose responses do not fit the memory budget that all connections share. They are retried
   // once buffer space is free.
   std::deque<HeldPull> backpressured_;
   std::unique_ptr<runtime::Timer> backpressure_timer_;
-  std::unique_ptr<runtime::Timer> advanced_timer_;
   DeferredCopies copies_;
   int pulls_on_shard_ = 0;  // this many further pulls do not use socket threads
   Lifetime lifetime_;

@@ -25,14 +25,32 @@ inline bool is_offloaded_topic(std::string_view topic) {
          topic != state::kTransHalfTopic && topic != state::kTransOpHalfTopic;
 }
 
-// Returns nullopt if nothing was ever written to the queue.
-inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
-                                               std::string_view topic, std::int32_t queue_id) {
+// What a queue's bounds depend on. It is valid while StoreView::tables_version() and the
+// configuration stay the same.
+struct QueueLocation {
+  const index::ConsumeQueue* local = nullptr;
+  QueueOffset start;  // earlier messages have expired
+  bool may_be_offloaded = false;
+};
+
+inline QueueLocation locate_queue(const MessagingContext& context, std::string_view topic,
+                                  std::int32_t queue_id) {
   const state::StateMachine& state = context.storage.state();
+  const state::TopicStart* const start = state.topics().start(topic);
   // A light message queue's bounds come from the replicated state. Ignore any consume queue left
   // over from Apache RocketMQ.
-  const index::ConsumeQueue* const queue =
-      is_light_queue(context, topic) ? nullptr : context.storage.queues().find(topic, queue_id);
+  return {is_light_queue(context, topic) ? nullptr : context.storage.queues().find(topic, queue_id),
+          start == nullptr ? QueueOffset(0) : start->offset(queue_id),
+          state.tier().is_enabled() && is_offloaded_topic(topic) &&
+              state.topics().find(topic) != nullptr};
+}
+
+// Returns nullopt if nothing was ever written to the queue.
+inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
+                                               std::string_view topic, std::int32_t queue_id,
+                                               const QueueLocation& location) {
+  const state::StateMachine& state = context.storage.state();
+  const index::ConsumeQueue* const queue = location.local;
   QueueBounds bounds;
   bounds.local = queue;
   if (queue != nullptr) {
@@ -52,14 +70,15 @@ inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
     if (end == ends.end() && queue == nullptr) return std::nullopt;
     if (end != ends.end()) bounds.local_min = bounds.max = std::max(bounds.max, end->second);
   }
-  const state::TopicStart* const start = state.topics().start(topic);
-  bounds.min = start == nullptr ? QueueOffset(0) : std::min(start->offset(queue_id), bounds.max);
+  bounds.min = std::min(location.start, bounds.max);
   bounds.local_min = std::max(bounds.local_min, bounds.min);
-  if (!state.tier().is_enabled() || !is_offloaded_topic(topic) ||
-      state.topics().find(topic) == nullptr) {
-    bounds.min = bounds.local_min;
-  }
+  if (!location.may_be_offloaded) bounds.min = bounds.local_min;
   return bounds;
+}
+
+inline std::optional<QueueBounds> queue_bounds(const MessagingContext& context,
+                                               std::string_view topic, std::int32_t queue_id) {
+  return queue_bounds(context, topic, queue_id, locate_queue(context, topic, queue_id));
 }
 
 }  // namespace gantry::broker

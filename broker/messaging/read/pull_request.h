@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A protocol-independent pull request. It owns its strings, because with long polling it outlives
-// the buffer that it was parsed from.
+// A protocol-independent pull request. It owns its strings, because it stays in its consumer's
+// place.
 #pragma once
 
 #include <cstdint>

@@ -31,8 +31,8 @@ std::string_view pull_status_name(PullStatus status);
 struct PullResult {
   PullStatus status = PullStatus::kNoMatchedLogicQueue;
   QueueOffset next_begin, min, max;
-  std::string_view records;  // concatenated; valid until the next read
-  SharedBytes block;         // owns `records` if QueueReader::share() has moved them here
+  std::string_view records{};  // concatenated; valid until the next read
+  SharedBytes block{};         // owns `records` if QueueReader::share() has moved them here
   std::uint32_t messages = 0;
   bool is_uncopied = false;   // `records` is empty, and QueueReader::take_ranges() locates them
   bool lagging = false;       // the records are too old to be in memory
@@ -43,7 +43,7 @@ struct PullResult {
 
   // If set, the read returned no messages because this data is not in memory. The caller must fetch
   // it and then read again from `next_begin`.
-  std::optional<Missing> missing;
+  std::optional<Missing> missing{};
 };
 
 }  // namespace gantry::broker

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/common/memory_budgets.h"
-#include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/read/intact_log.h"
 #include "logging/log.h"
 #include "protocol/lite.h"
@@ -119,16 +118,31 @@ PullResult QueueReader::read_light(std::string_view queue, QueueOffset offset, R
   return result;
 }
 
-PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
-                             std::int32_t max_messages, std::int64_t max_bytes,
-                             const MessageFilter& filter, FilterBudget& budget, Copying copying) {
-  if (const auto named = resolve_queue(context_, topic); named && named->is_linked()) {
-    const auto count = static_cast<std::uint32_t>(std::max(1, max_messages));
-    if (named->kind == QueueKind::kLiteTopic) return lites_.read(topic, offset, count, max_bytes);
-    return read_light(topic, offset, limits(false, count, max_bytes), filter, budget);
-  }
+QueueReader::Source QueueReader::resolve(std::string_view topic, std::int32_t queue_id) const {
+  const auto named = resolve_queue(context_, topic);
+  return {topic, queue_id, named ? named->kind : QueueKind::kTopic,
+          context_.storage.queues().width(topic), locate_queue(context_, topic, queue_id)};
+}
+
+PullResult QueueReader::read(const Source& source, QueueOffset offset, std::int32_t max_messages,
+                             std::int64_t max_bytes, const MessageFilter& filter,
+                             FilterBudget& budget, Copying copying) {
+  const auto count = static_cast<std::uint32_t>(std::max(1, max_messages));
+  if (source.kind == QueueKind::kLiteTopic)
+    return lites_.read(source.topic, offset, count, max_bytes);
+  if (source.kind == QueueKind::kLightQueue)
+    return read_light(source.topic, offset, limits(false, count, max_bytes), filter, budget);
+  return read_stored(source, offset, count, max_bytes, filter, budget, copying);
+}
+
+PullResult QueueReader::read_stored(const Source& source, QueueOffset offset,
+                                    std::uint32_t max_messages, std::int64_t max_bytes,
+                                    const MessageFilter& filter, FilterBudget& budget,
+                                    Copying copying) {
+  const std::string_view topic = source.topic;
+  const std::int32_t queue_id = source.queue_id;
   PullResult result;
-  const auto queue = queue_bounds(context_, topic, queue_id);
+  const auto queue = bounds_of(source);
   if (queue) {
     result.min = queue->min;
     result.max = queue->max;
@@ -164,18 +178,17 @@ PullResult QueueReader::read(std::string_view topic, std::int32_t queue_id, Queu
   } else if (const QueueOffset local = first_local_offset(context_, topic, *queue);
              offset < local) {
     result.next_begin = offset;
-    const auto count = static_cast<std::uint32_t>(std::max(1, max_messages));
-    gather_offloaded(topic, queue_id, local, limits(false, count, max_bytes), filter, budget,
+    gather_offloaded(topic, queue_id, local, limits(false, max_messages, max_bytes), filter, budget,
                      result);
   } else {
     result.next_begin = offset;
     Walk walk{.topic = topic,
               .queue_id = queue_id,
               .queue = *queue->local,
-              .max_messages = static_cast<std::uint32_t>(std::max(1, max_messages)),
+              .max_messages = max_messages,
               .max_bytes = max_bytes,
               .filter = filter,
-              .plan = ReadPlan(filter, context_.storage.queues().width(topic)),
+              .plan = ReadPlan(filter, source.width),
               .result = result};
     const bool reads_each = copying == Copying::kOneByOne || filter.needs_properties();
     if (reads_each || !gather_ranges(walk, budget, copying)) gather(walk, budget);
@@ -264,7 +277,8 @@ bool copy_served(const replog::RecordRanges& ranges, std::string& out) {
 
 bool QueueReader::gather_ranges(Walk walk, FilterBudget& budget, Copying copying) {
   PullResult& result = walk.result;
-  const auto before = std::pair(result, budget);
+  const FilterBudget budget_before = budget;
+  const QueueOffset begin = result.next_begin;
   walk.only_locates = true;
   ranges_.reset(std::min<std::size_t>(walk.max_messages, kEntriesAtFirst));
   gather(walk, budget);
@@ -274,8 +288,10 @@ bool QueueReader::gather_ranges(Walk walk, FilterBudget& budget, Copying copying
   const bool is_copied = walk.only_locates && copy_served(ranges_, records_);
   ranges_.reset(0);
   result.records = records_;
-  if (!is_copied) std::tie(result, budget) = before;
-  return is_copied;
+  if (is_copied) return true;
+  result = {.next_begin = begin, .min = result.min, .max = result.max};
+  budget = budget_before;
+  return false;
 }
 
 void QueueReader::gather(Walk& walk, FilterBudget& budget) {
@@ -291,7 +307,10 @@ void QueueReader::gather(Walk& walk, FilterBudget& budget) {
                                       static_cast<std::size_t>(scan_max - walk.scanned));
     const auto count = walk.queue.try_read(result.next_begin, {entries_.data(), want});
     if (count) {
-      if (*count > 0 && gather_from({entries_.data(), *count}, walk, budget)) continue;
+      if (*count > 0 && gather_from({entries_.data(), *count}, walk, budget) &&
+          result.next_begin < walk.queue.max()) {
+        continue;
+      }
     } else if (count.error().code != ErrorCode::kBusy) {
       static RateLimit rate(10000);
       kLog.error(rate, "reading a consume queue failed: {}", count.error().message);

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "broker/messaging/context.h"
+#include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/read/lite_reader.h"
 #include "broker/messaging/read/message_filter.h"
@@ -30,11 +31,29 @@ enum class Copying : std::uint8_t {
 class QueueReader {
  public:
   explicit QueueReader(MessagingContext& context);
+
+  // A resolved queue. It is valid as long as its QueueLocation and the text of `topic`.
+  struct Source {
+    std::string_view topic;
+    std::int32_t queue_id = 0;
+    QueueKind kind = QueueKind::kTopic;
+    std::size_t width = 0;  // the number of the topic's consume queues
+    QueueLocation location{};
+  };
+  Source resolve(std::string_view topic, std::int32_t queue_id) const;
+  std::optional<QueueBounds> bounds_of(const Source& source) const {
+    return queue_bounds(context_, source.topic, source.queue_id, source.location);
+  }
   // Stops early when filtering has used up `budget`, but tests at least one message against
   // `filter`. Lite topics are not filtered.
+  PullResult read(const Source& source, QueueOffset offset, std::int32_t max_messages,
+                  std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
+                  Copying copying = Copying::kAtOnce);
   PullResult read(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                   std::int32_t max_messages, std::int64_t max_bytes, const MessageFilter& filter,
-                  FilterBudget& budget, Copying copying = Copying::kAtOnce);
+                  FilterBudget& budget) {
+    return read(resolve(topic, queue_id), offset, max_messages, max_bytes, filter, budget);
+  }
   replog::RecordRanges take_ranges() { return std::exchange(ranges_, {}); }
   // Moves the records of the last read into `result.block`, so that they can be sent without a
   // copy. Does nothing for small results, which are cheaper to copy.
@@ -62,6 +81,9 @@ class QueueReader {
   void gather_offloaded(std::string_view topic, std::int32_t queue_id, QueueOffset end,
                         ReadLimits most, const MessageFilter& filter, FilterBudget& budget,
                         PullResult& result);
+  PullResult read_stored(const Source& source, QueueOffset offset, std::uint32_t max_messages,
+                         std::int64_t max_bytes, const MessageFilter& filter, FilterBudget& budget,
+                         Copying copying);
   PullResult read_light(std::string_view queue, QueueOffset offset, ReadLimits most,
                         const MessageFilter& filter, FilterBudget& budget);
   bool lagging(LogPosition position) const;

@@ -203,8 +203,8 @@ MISTAKES = [
     Mistake(
         "tier: a pull skips what it has failed to fetch",
         "broker/messaging/pull/pull_service.cc",
-        "return pull.done({.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});",
-        "++pull.read_from;",
+        "return fail(*pull, {.code = ResponseCode::kSystemBusy, .failure = &outcome.error()});",
+        "++pull->read_from;",
         finder="tier",
     ),
     Mistake(

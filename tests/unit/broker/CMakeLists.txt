@@ -12,7 +12,7 @@ gantry_test(NAME broker_rig_test LABEL unit
   SRCS access_test.cc bounded_requests_test.cc broker_rig.cc config_change_test.cc exporter_metrics_test.cc
        dedup_test.cc failed_start_test.cc metrics_test.cc
        lite_test.cc new_group_test.cc forwarded_connections_test.cc query_test.cc read_error_test.cc
-       registrar_test.cc members_test.cc pop_test.cc replay_test.cc retention_test.cc search_by_time_test.cc store_host_test.cc
+       registrar_test.cc members_test.cc places_test.cc pop_test.cc replay_test.cc retention_test.cc search_by_time_test.cc store_host_test.cc
        subscriptions_test.cc timers_test.cc topic_expiry_test.cc
   DEPS access broker_app net protocol index)
 target_compile_definitions(broker_rig_test PRIVATE

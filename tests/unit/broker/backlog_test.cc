@@ -6,7 +6,7 @@
 #include <string>
 
 #include "broker/common/backlog_scheduler.h"
-#include "broker/messaging/pull/held_pulls.h"
+#include "broker/messaging/pull/pull_place.h"
 #include "sim/sim_loop.h"
 #include "sim/world.h"
 
@@ -21,10 +21,8 @@ class BacklogTest : public ::testing::Test, private Clock {
 
   void add(std::string_view sessions) {
     for (const char session : sessions) {
-      HeldPull pull;
-      pull.request.session = static_cast<SessionId>(session);
-      pull.request.offset = QueueOffset(added_++);
-      pull.congested = [this, session] { return congested_.contains(session); };
+      HeldPull pull = places_.take({static_cast<SessionId>(session)});
+      pull->request.offset = QueueOffset(added_++);
       backlog_.add(std::move(pull));
     }
   }
@@ -47,12 +45,17 @@ class BacklogTest : public ::testing::Test, private Clock {
   std::set<char> congested_;
   sim::World world_{1};
   sim::SimLoop loop_{world_, [](const std::string& why) { ADD_FAILURE() << why; }};
-  BacklogScheduler<HeldPull> backlog_{loop_, *this, &HeldPull::is_congested,
-                                      [this](const HeldPull& pull) {
-                                        ran_ += static_cast<char>(pull.request.session);
-                                        last_ = pull.request.offset;
-                                        worked_us_ += BacklogScheduler<HeldPull>::kSliceUsMin;
-                                      }};
+  ConsumerPlaces<PullPlace> places_{0};
+  BacklogScheduler<HeldPull> backlog_{
+      loop_, *this,
+      [this](const HeldPull& pull) {
+        return congested_.contains(static_cast<char>(pull->request.session));
+      },
+      [this](const HeldPull& pull) {
+        ran_ += static_cast<char>(pull->request.session);
+        last_ = pull->request.offset;
+        worked_us_ += BacklogScheduler<HeldPull>::kSliceUsMin;
+      }};
 };
 
 TEST_F(BacklogTest, SessionsTakeTurnsAndOthersRunInBetween) {

@@ -215,6 +215,28 @@ TEST_P(RunsTest, SendsAndAcksDoNotAllocatePerMessage) {
   EXPECT_GT(for_acks, 0);
 }
 
+TEST_P(RunsTest, ALoneSendAndItsDeliveryToWaitingPullsDoNotAllocate) {
+  if (GetParam() > 1) GTEST_SKIP() << "passing work between threads allocates";
+  int least = INT32_MAX;  // timers allocate too, so the best round counts
+  for (int offset = 0; offset < 50; ++offset) {
+    const auto poll = [at = std::to_string(offset)](const char* group) {
+      const Fields fields = {{"consumerGroup", group},
+                             {"sysFlag", "7"},
+                             {"subscription", "a-tag-with-a-long-name || another"},
+                             {"queueOffset", at},
+                             {"commitOffset", at},
+                             {"suspendTimeoutMillis", "30000"}};
+      return BrokerRig::request_of(RequestCode::kPullMessage, BrokerRig::pull_fields("T", fields));
+    };
+    const std::vector requests = {poll("a-group-with-a-long-name"), poll("another"),
+                                  send("TAGS=another;")};
+    allocations = 0;
+    for (const Command& response : together(requests)) ASSERT_EQ(response.code, 0);
+    least = std::min(least, allocations.load());
+  }
+  EXPECT_EQ(least, 0);
+}
+
 TEST_P(RunsTest, PullsAreTheSameFromMemoryAndFromTheDisk) {
   together(std::vector(32, send("")));
   has_reached<"a pull is copied on another thread">();

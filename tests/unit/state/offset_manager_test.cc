@@ -131,6 +131,36 @@ TEST_F(OffsetManagerTest, LargeFlushesAreCutIntoSeveralCommands) {
             QueueOffset(19999));
 }
 
+TEST_F(OffsetManagerTest, ATimerWritesABoundedNumberOfOffsetsPerCall) {
+  constexpr std::int32_t kQueues = 2 * OffsetManager::kOffsetsPerCall + 1;
+  for (std::int32_t id = 0; id < kQueues; ++id) manager_.commit("g", "t", id, QueueOffset(id));
+  clock_.advance_ms(200);
+  EXPECT_TRUE(manager_.flush_if_due(kInterval));
+  EXPECT_EQ(manager_.dirty(), kQueues - OffsetManager::kOffsetsPerCall);
+  EXPECT_TRUE(manager_.flush_if_due(kInterval));
+  EXPECT_FALSE(manager_.flush_if_due(kInterval));
+  log_.commit_all();
+  for (std::int32_t id = 0; id < kQueues; ++id) EXPECT_EQ(committed("t", id), QueueOffset(id));
+}
+
+TEST_F(OffsetManagerTest, ACursorIsNoOffsetAndEndsWithItsGroup) {
+  OffsetCursor& cursor = *manager_.keep("g", "t", 0);
+  EXPECT_FALSE(manager_.try_commit(cursor, QueueOffset(1))) << "a new offset must be admitted";
+  manager_.commit("h", "u", 0, QueueOffset(1));
+  EXPECT_THAT(manager_.topics_of("g"), ElementsAre());
+  EXPECT_THAT(manager_.groups_of("t"), ElementsAre());
+  manager_.commit("g", "t", 0, QueueOffset(1));
+  manager_.flush({});
+  log_.commit_all();
+  const std::uint64_t version = manager_.version();
+  EXPECT_TRUE(manager_.try_commit(cursor, QueueOffset(2)));
+  EXPECT_EQ(manager_.query("g", "t", 0), QueueOffset(2));
+  manager_.remove("g", "", {});
+  log_.commit_all();
+  EXPECT_NE(manager_.version(), version);
+  EXPECT_FALSE(manager_.query("g", "t", 0));
+}
+
 TEST_F(OffsetManagerTest, ResetIsPendingUntilTheFirstPull) {
   manager_.commit("g", "t", 0, QueueOffset(9));
   EXPECT_FALSE(manager_.take_pending_reset("g", "t", 0));
@@ -213,7 +243,7 @@ TEST_F(OffsetManagerTest, RemovalAndCloneGoBehindWhatWasCommittedBefore) {
   manager_.commit("g", "t", 0, QueueOffset(5));
   manager_.commit("g", "u", 0, QueueOffset(6));
   manager_.clone("g", "copy", "", {});
-  manager_.commit_pull_offset("g", "t", 0, QueueOffset(8));
+  manager_.keep("g", "t", 0)->pulled = QueueOffset(8);
   std::optional<Result<void>> done;
   manager_.remove("g", "t", into(done));
   log_.commit_all();
@@ -239,7 +269,7 @@ TEST_F(OffsetManagerTest, OffsetsOfARemovedTopicAreForgottenEvenWhenNotWrittenYe
 TEST_F(OffsetManagerTest, PullOffsetsLiveInMemoryAndFallBackToTheCommittedOnes) {
   manager_.commit("g", "t", 0, QueueOffset(5));
   EXPECT_EQ(manager_.query_pull_offset("g", "t", 0), QueueOffset(5));
-  manager_.commit_pull_offset("g", "t", 0, QueueOffset(9));
+  manager_.keep("g", "t", 0)->pulled = QueueOffset(9);
   EXPECT_EQ(manager_.query_pull_offset("g", "t", 0), QueueOffset(9));
   EXPECT_EQ(manager_.query("g", "t", 0), QueueOffset(5));
   EXPECT_FALSE(manager_.query_pull_offset("g", "t", 1));
@@ -288,12 +318,19 @@ TEST_F(OffsetManagerTest, AgreesWithASimpleModel) {
     for (int i = 0; i < 400; ++i) {
       const std::string topic_name = random() % 2 == 0 ? "t" : "u";
       const auto queue_id = static_cast<std::int32_t>(random() % 3);
-      const QueueOffset offset(static_cast<std::int64_t>(random() % 1000));
+      const QueueOffset offset(static_cast<std::int64_t>(random() % (seed % 4 == 0 ? 3 : 1000)));
       const auto found = model.find({topic_name, queue_id});
       const bool pending = found != model.end() && found->second.pending;
       switch (random() % 8) {
         case 0:
         case 1:
+          if (seed % 2 == 0 &&
+              manager.try_commit(*manager.keep("g", topic_name, queue_id), offset)) {
+            ASSERT_FALSE(pending) << "seed " << seed;
+            model[{topic_name, queue_id}] = {offset, false};
+            break;
+          }
+          [[fallthrough]];
         case 2:
           ASSERT_EQ(manager.commit("g", topic_name, queue_id, offset),
                     pending ? CommitResult::kPendingReset : CommitResult::kStored);
