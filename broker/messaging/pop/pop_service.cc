@@ -250,10 +250,15 @@ void PopService::wait_for_quota(HeldPop pop, const ReadQuota::Line& line) {
 }
 
 void PopService::execute(HeldPop pop) {
-  // While the pop waited, leadership might have moved or the group been deleted. Report an empty
-  // poll, so that the client asks again.
+  const auto is_forbidden = [&] {
+    if (!pop->was_held || pop->admitted_at == rules_.version()) return false;
+    const auto allowed = rules_.may_pull(as_pull(pop->request, {}, {}));
+    return !allowed && allowed.error().forbidden != Forbidden::kNothing;
+  };
+  // While the pop waited, leadership might have moved, the group been deleted, or reading been
+  // forbidden. Report an empty poll, so that the client asks again.
   if (!context_.storage.leading() ||
-      context_.storage.proposals().find_group(pop->request.group) == nullptr) {
+      context_.storage.proposals().find_group(pop->request.group) == nullptr || is_forbidden()) {
     return respond(*pop, ResponseCode::kPollingTimeout);
   }
   PopBatch batch;

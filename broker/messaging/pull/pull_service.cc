@@ -74,6 +74,14 @@ void note_rewind(MessagingContext& context, const PullRequest& request, QueueOff
                 rewound * result.messages / (result.next_begin - request.offset));
 }
 
+// Makes the client pull again at once, from the same offset.
+PullResult nothing_yet(const PullPlace& pull, QueueOffset min, QueueOffset max) {
+  return {.status = PullStatus::kNoMatchedMessage,
+          .next_begin = pull.read_from,
+          .min = min,
+          .max = max};
+}
+
 void fail(PullPlace& pull, const PullResponse& response) {
   pull.receiver->respond(pull.request, response);
 }
@@ -274,12 +282,7 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
         if (has_turn) return execute(std::move(pull), Pass::kWoken);
         note_rare<"a pull times out while it waits for a quota">();
         resolve(*pull);
-        PullResult nothing;
-        nothing.status = PullStatus::kNoMatchedMessage;
-        nothing.next_begin = pull->read_from;
-        nothing.min = min;
-        nothing.max = max;
-        respond(*pull, nothing, ResponseCode::kPullRetryImmediately);
+        respond(*pull, nothing_yet(*pull, min, max), ResponseCode::kPullRetryImmediately);
       });
   quota.wait(line, std::move(waiter));
 }
@@ -287,6 +290,15 @@ void PullService::wait_for_quota(HeldPull pull, const ReadQuota::Line& line,
 void PullService::execute(HeldPull pull, Pass pass) {
   resolve(*pull);
   const PullRequest& request = pull->request;
+  // Reading might have been forbidden while the pull waited. The client's next pull learns why.
+  if (pull->was_held && pull->admitted_at != rules_.version()) {
+    const auto allowed = rules_.may_pull(request);
+    if (!allowed && allowed.error().forbidden != Forbidden::kNothing) {
+      const QueueBounds queue = reader_.bounds_of(pull->resolved.queue).value_or(QueueBounds());
+      return respond(*pull, nothing_yet(*pull, queue.min, queue.max),
+                     ResponseCode::kPullRetryImmediately);
+    }
+  }
   ReadQuota& quota = quotas_.reads;
   std::optional<ReadQuota::Allowance> allowance;
   if (quotas_.any())

@@ -215,8 +215,35 @@ TEST_P(RunsTest, SendsAndAcksDoNotAllocatePerMessage) {
   EXPECT_GT(for_acks, 0);
 }
 
-TEST_P(RunsTest, ALoneSendAndItsDeliveryToWaitingPullsDoNotAllocate) {
-  if (GetParam() > 1) GTEST_SKIP() << "passing work between threads allocates";
+TEST_P(RunsTest, WaitingConsumersGetNoMessageOnceReadingIsForbidden) {
+  Command change = BrokerRig::request_of(RequestCode::kUpdateBrokerConfig, {});
+  change.body = "brokerPermission=2";
+  const Command pull = BrokerRig::request_of(
+      RequestCode::kPullMessage,
+      BrokerRig::pull_fields("T", {{"sysFlag", "6"}, {"suspendTimeoutMillis", "30000"}}));
+  const Command pop = BrokerRig::request_of(RequestCode::kPopMessage,
+                                            {{"consumerGroup", "P"},
+                                             {"topic", "T"},
+                                             {"queueId", "-1"},
+                                             {"maxMsgNums", "32"},
+                                             {"invisibleTime", "60000"},
+                                             {"pollTime", "30000"},
+                                             {"bornTime", std::to_string(rig_.clock.wall_ms())},
+                                             {"initMode", "0"}});
+  const auto responses = together({pull, pop, change, send("")});
+  EXPECT_EQ(responses[3].code, 0);
+  EXPECT_EQ(responses[0].body + responses[1].body, "");
+  EXPECT_EQ(responses[0].find("nextBeginOffset"), "0");
+  change.body = "brokerPermission=6";
+  const auto later = together({change, pull, pop});
+  EXPECT_EQ(BrokerRig::bodies(later[1]).size() + BrokerRig::bodies(later[2]).size(), 2U);
+}
+
+// Passing work between threads allocates.
+class OneThreadTest : public RunsTest {};
+INSTANTIATE_TEST_SUITE_P(Shards, OneThreadTest, ::testing::Values(1));
+
+TEST_P(OneThreadTest, ALoneSendAndItsDeliveryToWaitingPullsDoNotAllocate) {
   int least = INT32_MAX;  // timers allocate too, so the best round counts
   for (int offset = 0; offset < 50; ++offset) {
     const auto poll = [at = std::to_string(offset)](const char* group) {
