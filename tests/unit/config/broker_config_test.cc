@@ -68,9 +68,10 @@ TEST(BrokerConfig, defaults_without_a_file) {
 TEST(BrokerConfig, every_default_is_the_one_of_rocketmq) {
   BrokerConfig config;
   const std::set<std::string_view> differ{
-      "listenPort",                // 10911 as BrokerStartup sets it, not the field's 6888
-      "storePathRootDir",          // filled in by load
-      "maxLiteSubscriptionCount",  // ten times as many
+      "listenPort",                   // 10911 as BrokerStartup sets it, not the field's 6888
+      "storePathRootDir",             // filled in by load
+      "maxLiteSubscriptionCount",     // ten times as many
+      "metricsOtelCardinalityLimit",  // it limits a whole scrape, not each metric
   };
   constexpr KeyOwners kOwners =
       owners_of({KeyOwner::kBroker, KeyOwner::kStore, KeyOwner::kServer, KeyOwner::kAuth});
