@@ -435,6 +435,9 @@ Outcome bench_application(Context& context, const BenchOptions& options) {
   sending->is_application = true;
   sending->mark_prefix = new_mark_prefix();
   std::set<std::string> topics(options.topics.begin(), options.topics.end());
+  if (topics.empty() && !options.grpc.empty())
+    return bad_usage(
+        fmt::format("--grpc needs a topic, because {} is a system topic", kDefaultTopic));
   if (topics.empty()) topics.insert(kDefaultTopic);
   if (options.grpc.empty()) return with_push_consumers(context, options, topics, *sending);
   if (const auto address = net::parse_host_port(options.grpc); !address) {
@@ -449,7 +452,10 @@ Outcome bench_application(Context& context, const BenchOptions& options) {
 // --- command line ---
 
 void add_run(Command command, BenchOptions& options) {
-  command.add_option("-c,--count", options.count, "Stop after this many messages").positive();
+  command
+      .add_option("-c,--count", options.count,
+                  "Stop after this many messages, including those of the warm-up")
+      .positive();
   command.add_option("-s,--seconds", options.seconds, "Stop after this many seconds").positive();
   command.add_option("--warmup", options.warmup, "Seconds of warm-up to exclude from the results")
       .not_negative();

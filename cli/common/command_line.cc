@@ -2,6 +2,8 @@
 #include "cli/common/command_line.h"
 
 #include <CLI/CLI.hpp>
+#include <cmath>
+#include <cstdlib>
 #include <type_traits>
 #include <utility>
 
@@ -47,8 +49,21 @@ Argument& Argument::between(std::int64_t low, std::int64_t high) {
   return *this;
 }
 
+namespace {
+
+// CLI11's ranges accept "nan", and their errors print the largest double in full.
+CLI::Validator finite(const CLI::Validator& range, const std::string& expected) {
+  const auto check = [range, expected](std::string& value) {
+    const bool fits = range(value).empty() && std::isfinite(std::strtod(value.c_str(), nullptr));
+    return fits ? std::string() : "expected " + expected + ", not " + value;
+  };
+  return {check, range.get_description()};
+}
+
+}  // namespace
+
 Argument& Argument::positive() {
-  option_->check(CLI::PositiveNumber);
+  option_->check(finite(CLI::PositiveNumber, "a number above 0"));
   return *this;
 }
 
@@ -60,7 +75,7 @@ Argument& Argument::not_empty() {
 }
 
 Argument& Argument::not_negative() {
-  option_->check(CLI::NonNegativeNumber);
+  option_->check(finite(CLI::NonNegativeNumber, "a number of at least 0"));
   return *this;
 }
 

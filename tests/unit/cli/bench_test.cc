@@ -281,6 +281,7 @@ TEST(GrpcMessages, AResponseThatIsCutOrMalformedIsAnError) {
 TEST_F(BenchTest, WrongUsageOfApp) {
   for (const auto& [option, value] :
        std::vector<std::pair<std::string, std::string>>{{"--rate", "0"},
+                                                        {"--rate", "nan"},
                                                         {"--groups", "0"},
                                                         {"--connections", "0"},
                                                         {"--size", "big"},
@@ -290,6 +291,8 @@ TEST_F(BenchTest, WrongUsageOfApp) {
     EXPECT_EQ(ran.code, 2) << option;
     EXPECT_THAT(ran.err, HasSubstr(option));
   }
+  EXPECT_THAT(run_gantry(cluster_, {"bench", "app", "--grpc", "127.0.0.1:1"}).err,
+              HasSubstr("--grpc needs a topic"));
   EXPECT_EQ(run_gantry(cluster_, {"bench", "app", "orders", "nothing"}).code, 3);
 }
 
