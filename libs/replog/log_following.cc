@@ -89,7 +89,7 @@ Result<void> Log::restart_at(LogPosition begin, EpochTable epochs) {
   open_readers();
   epochs_ = std::move(epochs);
   end_ = written_ = durable_ = sync_asked_ = committed_ = applied_ = begin;
-  return ensure_capacity(begin);
+  return {};
 }
 
 Result<void> Log::rewind(LogPosition begin, LogPosition end) {

@@ -508,6 +508,11 @@ void Replica::install(const raft::InstallSnapshot& install, const io::Spool& sna
   if (const auto done = listener_.install_snapshot(install.begin, snapshot); !done) {
     log_.die("installing a snapshot of the leader failed", done.error());
   }
+  // The first file comes last. Its name says that the state has everything before it, so a member
+  // that stops earlier must start without a log.
+  if (const auto done = log_.ensure_capacity(install.begin); !done) {
+    log_.die("no disk space for the leader's log", done.error());
+  }
   core_->on_installed();
   again_ = true;
 }

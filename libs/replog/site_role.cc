@@ -131,6 +131,7 @@ void SiteRole::install(const Install& install) {
   auto done = install.end > install.begin
                   ? log_.rewind(install.begin, install.end)
                   : log_.restart_at(install.begin, EpochTable(install.epochs));
+  if (done) done = log_.ensure_capacity(install.begin);
   if (done) done = replica_.listener_.install_snapshot(install.begin, install.snapshot);
   if (!done) log_.die("installing a snapshot of the primary failed", done.error());
   hard.standby->is_installing = false;

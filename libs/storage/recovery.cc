@@ -55,6 +55,21 @@ bool has_record_at(const replog::Log& log, LogPosition position) {
   return n && *n == head.size() && head.find_first_not_of('\0') != std::string::npos;
 }
 
+// Earlier releases created the empty log before the snapshot was on disk. If they stopped in
+// between, that log claims records which the state has never seen.
+Result<void> check_installation(const Parts& parts) {
+  const replog::Log& log = *parts.log;
+  const replog::HardState& hard = parts.log->hard_state().state();
+  if (!hard.recovering || hard.standby || parts.state.applied() >= log.begin() ||
+      has_record_at(log, log.begin())) {
+    return {};
+  }
+  return make_error(ErrorCode::kCorrupt,
+                    fmt::format("the installation of a snapshot was interrupted: delete the empty "
+                                "log files in {}, so that the leader sends it again",
+                                parts.config.store_path_commit_log));
+}
+
 Result<Found> look_with_checkpoint(const Parts& parts, const replog::Checkpoint& checkpoint) {
   Found found;
   found.queues_end = checkpoint.queues_applied;
@@ -246,6 +261,7 @@ bool imported(const state::StateMachine& state, LogPosition apache_from) {
 
 Result<Recovered> recover(Parts& parts, Applier& applier) {
   GANTRY_TRY(load_snapshot(parts));
+  GANTRY_TRY(check_installation(parts));
   auto found = look(parts);
   if (!found) return std::unexpected(found.error());
   GANTRY_TRY(config::check_replica_settings(parts.config, origin_of(parts, *found)));

@@ -2,6 +2,7 @@
 """The replicated state of a broker set on its way to members that need all of it."""
 import json
 import re
+import time
 
 from harness.broker import send_ext
 from harness.group import Group
@@ -96,3 +97,42 @@ def larger_than_a_frame(context):
     group.start()
     group.converge()
     check_state(group.leader())
+
+
+@test("snapshot.a-kill-during-its-installation")
+def a_kill_during_its_installation(context):
+    """A member that is killed after it has deleted its log, and before the snapshot is on its disk, must not continue
+    with its old state. Deleting its many queues keeps it in that phase for a while."""
+    group = Group(context, "fileReservedTime=0", "mappedFileSizeCommitLog=256KiB", "maxMessageSize=16384")
+    group.start()
+    leader = group.leader()
+    member = group.followers(leader)[0]
+    topics = [topic_name(i) for i in range(300)]
+
+    def send_to_all(body):
+        with leader.connect() as c:
+            for topic in topics:
+                assert c.call(310, send_ext(topic, 0), body).code == 0
+
+    with leader.connect() as c:
+        create(c, 18, [{"topicConfigList": [{"topicName": name, "perm": 6} for name in topics]}])
+    send_to_all(b"first")
+    group.converge()
+    member.stop()
+    missed_from = raft(leader)["committed"]
+    send_to_all(b"m" * 4000)
+    with leader.connect() as c:
+        create(c, 200, [{"groupName": "late"}])
+        send_to_all(b"m" * 4000)
+        group.until("the log to be trimmed", lambda: c.call(329).code == 0 and raft(leader)["begin"] > missed_from + (1 << 20))
+
+    queues = [member.store / "consumequeue" / topic for topic in topics[::10]]
+    assert all(queue.exists() for queue in queues)
+    member.start()
+    deadline = time.monotonic() + 60
+    while all(queue.exists() for queue in queues) and "votes again" not in member.log_text():
+        assert time.monotonic() < deadline, "no snapshot was installed"
+    member.kill()
+    member.start()
+    group.converge()
+    assert "discarding the log" in member.log_text()

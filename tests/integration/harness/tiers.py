@@ -18,7 +18,7 @@ HEAVY = (
     "topics.many-at-a-nameserver-of-apache", "*.the-leader-is-killed-again-and-again", "faults.java-client",
     "faults.members-join-and-leave", "faults.leader-killed-*", "mirror.killed-and-with-a-new-leader",
     "grpc.ten-thousand-wait-*", "grpc-admin.consumers-of-both-protocols",
-    "snapshot.larger-than-a-frame", "limits.all-tables-full", "limits.everything-at-once-*",
+    "snapshot.*", "limits.all-tables-full", "limits.everything-at-once-*",
     "limits.large-messages-that-wait-in-the-log", "limits.lite-topics-and-their-consumers", "limits.long-names",
     "limits.locks-and-open-transactions-in-all", "limits.new-topics-share-open-files", "limits.offsets-of-lite-topics",
     "limits.pulls-of-a-backlog-with-large-filters", "limits.pulls-that-wait-for-room", "limits.rates-and-counters",
