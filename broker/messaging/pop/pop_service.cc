@@ -164,6 +164,10 @@ std::expected<void, Refusal> PopService::admit(PopPlace& pop, std::string_view t
     pop.admitted_at = version;
   }
   pop.filter = *std::move(filter);
+  if (expression.size() > PopPlace::kExpressionBytesMax) {
+    pop.admitted_at = 0;
+    return {};
+  }
   pop.expression_type.swap(pull.expression_type);
   pop.expression.swap(pull.subscription);
   return {};

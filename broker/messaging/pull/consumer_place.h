@@ -60,6 +60,9 @@ template <class Place>
 struct ConsumerPlace : InSession, InLine, InSchedule {
   // An estimate of the heap memory that the tables of places and long polls need for one place.
   static constexpr std::size_t kTableBytes = 128;
+  // A place keeps no longer filter expression, which would use up the budget of waiting requests.
+  // Such a consumer's requests are admitted one by one.
+  static constexpr std::size_t kExpressionBytesMax = 4096;
 
   bool is_waiting() const { return InSchedule::is_linked(); }
   bool has_lost_session() const { return owner == nullptr; }

@@ -131,6 +131,10 @@ std::expected<void, PullRefusal> PullService::pull(HeldPull pull) {
   const PullRequest& request = pull->request;
   filters_.note({request.group, request.topic, request.has(PullRequest::kFlagSubscription),
                  request.expression_type, request.subscription});
+  if (request.subscription.size() > PullPlace::kExpressionBytesMax) {
+    std::string().swap(pull->request.subscription);
+    pull->admitted_at = 0;
+  }
   // Commit the offset now. If that were done after long polling, it could overwrite a newer offset
   // that the consumer has committed in the meantime.
   commit_offset(*pull);
