@@ -171,7 +171,8 @@ void Checkpoints::hand_over(Draft& draft) {
       }
       parts_.queues.complete_sync(work->queues);
       parts_.timers.relax();
-      trim_files(work->trim);
+      // After a crash, the queues are cut back to the checkpoint, and the log must bring the rest.
+      trim_files(std::min(work->trim, work->record.queues_applied));
     }));
   });
 }

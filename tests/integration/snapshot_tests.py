@@ -7,6 +7,7 @@ import time
 from harness.broker import send_ext
 from harness.group import Group
 from harness.runner import test
+from harness.wait import until
 
 FRAME_BYTES_MAX = 80 << 20  # of what members say to each other
 GROUPS, NOTE_BYTES = 240, 400_000
@@ -136,3 +137,22 @@ def a_kill_during_its_installation(context):
     member.start()
     group.converge()
     assert "discarding the log" in member.log_text()
+
+
+@test("snapshot.a-kill-just-after-retention")
+def a_kill_just_after_retention(context):
+    """Retention must keep the log that the checkpoint needs. With asynchronous flush, that includes the unflushed part."""
+    broker = context.broker("fileReservedTime=0", "mappedFileSizeCommitLog=256KiB", "maxMessageSize=16384",
+                            "flushIntervalCommitLog=3000")
+    broker.start()
+    topics = [topic_name(i) for i in range(100)]
+    with broker.connect() as c:
+        create(c, 18, [{"topicConfigList": [{"topicName": name, "perm": 6} for name in topics]}])
+        for topic in topics * 8:
+            assert c.call(310, send_ext(topic, 0), b"m" * 4000).code == 0
+        until("log files to be deleted", lambda: c.call(329).code == 0 and "log files deleted" in broker.log_text())
+    broker.kill()
+    broker.start()
+    with broker.connect() as c:
+        assert {c.call(310, send_ext(topic, 0), b"next").ext["queueOffset"] for topic in topics} == {"8"}
+    assert "was corrupt" not in broker.log_text()
