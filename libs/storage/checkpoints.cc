@@ -171,8 +171,13 @@ void Checkpoints::hand_over(Draft& draft) {
       }
       parts_.queues.complete_sync(work->queues);
       parts_.timers.relax();
-      // After a crash, the queues are cut back to the checkpoint, and the log must bring the rest.
-      trim_files(std::min(work->trim, work->record.queues_applied));
+      if (std::min(work->trim, work->position) <= work->record.durable)
+        return trim_files(work->trim);
+      // A crash cuts the queues back to the checkpoint, and the log must bring the rest. So the
+      // trim needs a checkpoint that covers it, and that needs a flush.
+      parts_.log->flush();
+      again_ = true;
+      end();
     }));
   });
 }
