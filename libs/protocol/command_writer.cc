@@ -16,12 +16,12 @@ namespace {
 constexpr std::size_t kLengths = 8;       // the length field, and serialize type with header length
 constexpr std::size_t kNumberBytes = 20;  // of an int64 with its sign
 
-[[gnu::always_inline]] inline char* put(char* at, std::string_view text) {
+[[gnu::always_inline]] inline char* put_raw(char* at, std::string_view text) {
   if (!text.empty()) std::memcpy(at, text.data(), text.size());
   return at + text.size();
 }
 
-char* put_number(char* at, std::int64_t value) {
+char* put_decimal(char* at, std::int64_t value) {
   if (value < 0 || value > 9) return std::to_chars(at, at + kNumberBytes, value).ptr;
   *at = static_cast<char>('0' + value);
   return at + 1;
@@ -35,13 +35,13 @@ std::string_view cut(std::string_view text, std::size_t size) {
 }
 
 char* put_frame_begin(char* at, std::int32_t code) {
-  at = put(at, std::string_view("\0\0\0\0\0\0\0\0{\"code\":", kLengths + 8));
-  return put(put_number(at, code), ",\"extFields\":{");
+  at = put_raw(at, std::string_view("\0\0\0\0\0\0\0\0{\"code\":", kLengths + 8));
+  return put_raw(put_decimal(at, code), ",\"extFields\":{");
 }
 
 char* put_header_end(char* at, std::int32_t version) {
-  at = put(at, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":");
-  return put(put_number(at, version), "}");
+  at = put_raw(at, ",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":");
+  return put_raw(put_decimal(at, version), "}");
 }
 
 void append_string(std::string& out, std::string_view text) {
@@ -76,12 +76,12 @@ void ResponseWriter::flush() {
 
 [[gnu::always_inline]] inline char* ResponseWriter::begin_field(char* at, std::string_view key) {
   if (!std::exchange(first_ext_, false)) *at++ = ',';
-  return put(put(put(at, "\""), key), "\":\"");
+  return put_raw(put_raw(put_raw(at, "\""), key), "\":\"");
 }
 
 void ResponseWriter::ext(std::string_view key, std::string_view value) {
   if (key.size() + value.size() <= kTextBytesMax && is_plain_json_text(value)) {
-    end_ = put(put(begin_field(room(), key), value), "\"");
+    end_ = put_raw(put_raw(begin_field(room(), key), value), "\"");
     return;
   }
   flush();
@@ -93,19 +93,19 @@ void ResponseWriter::ext(std::string_view key, std::string_view value) {
 
 void ResponseWriter::ext(std::string_view key, std::int64_t value) {
   assert(key.size() <= kTextBytesMax);
-  end_ = put(put_number(begin_field(room(), key), value), "\"");
+  end_ = put_raw(put_decimal(begin_field(room(), key), value), "\"");
 }
 
 void ResponseWriter::close_ext() {
   if (!std::exchange(ext_open_, false)) return;
-  end_ = put_number(put(room(), "},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), opaque_);
+  end_ = put_decimal(put_raw(room(), "},\"flag\":1,\"language\":\"CPP\",\"opaque\":"), opaque_);
 }
 
 void ResponseWriter::remark(std::string_view text) {
   close_ext();
-  end_ = put(room(), ",\"remark\":");
+  end_ = put_raw(room(), ",\"remark\":");
   if (text.size() <= kTextBytesMax && is_plain_json_text(text)) {
-    end_ = put(put(put(end_, "\""), text), "\"");
+    end_ = put_raw(put_raw(put_raw(end_, "\""), text), "\"");
     return;
   }
   flush();
@@ -131,9 +131,9 @@ void encode(const Command& command, std::string& out) {
     out += ':';
     append_string(out, value);
   }
-  char* at = put_number(put(piece.data(), "},\"flag\":"), command.flag);
-  at = put(put(at, ",\"language\":\""), language_name(command.language));
-  out.append(piece.data(), put_number(put(at, "\",\"opaque\":"), command.opaque));
+  char* at = put_decimal(put_raw(piece.data(), "},\"flag\":"), command.flag);
+  at = put_raw(put_raw(at, ",\"language\":\""), language_name(command.language));
+  out.append(piece.data(), put_decimal(put_raw(at, "\",\"opaque\":"), command.opaque));
   if (command.remark) {
     out += ",\"remark\":";
     append_string(out, cut(*command.remark, kRemarkBytesMax));

@@ -155,7 +155,7 @@ MISTAKES = [
     Mistake(
         "what consumers commit stays with the leader",
         "libs/storage/member.cc",
-        "if («replica_.leading()») offsets_.flush_if_due(",
+        "if (!«replica_.leading()» || !offsets_.flush_if_due(",
         "false",
     ),
     Mistake(

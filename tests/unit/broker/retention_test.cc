@@ -15,7 +15,7 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 using namespace std::chrono_literals;
 
-config::BrokerConfig rules() {
+config::BrokerConfig retention_rules() {
   config::BrokerConfig config;
   config.delete_when = {"04", "23"};
   config.disk_max_used_space_ratio = 75;
@@ -26,34 +26,34 @@ config::BrokerConfig rules() {
 }
 
 TEST(RetentionRules, AtTheHoursOfDeleteWhen) {
-  EXPECT_EQ(retention_reach(rules(), 10, 4, false), Reach::kExpired);
-  EXPECT_EQ(retention_reach(rules(), 10, 23, false), Reach::kExpired);
-  EXPECT_EQ(retention_reach(rules(), 10, 5, false), Reach::kNothing);
-  EXPECT_EQ(retention_reach(rules(), 10, 0, false), Reach::kNothing);
+  EXPECT_EQ(retention_reach(retention_rules(), 10, 4, false), Reach::kExpired);
+  EXPECT_EQ(retention_reach(retention_rules(), 10, 23, false), Reach::kExpired);
+  EXPECT_EQ(retention_reach(retention_rules(), 10, 5, false), Reach::kNothing);
+  EXPECT_EQ(retention_reach(retention_rules(), 10, 0, false), Reach::kNothing);
 }
 
 TEST(RetentionRules, AtAnyHourWhenAskedOrTheDiskIsFull) {
-  EXPECT_EQ(retention_reach(rules(), 10, 5, true), Reach::kExpired);
-  EXPECT_EQ(retention_reach(rules(), 74.9, 5, false), Reach::kNothing);
-  EXPECT_EQ(retention_reach(rules(), 75, 5, false), Reach::kExpired);
+  EXPECT_EQ(retention_reach(retention_rules(), 10, 5, true), Reach::kExpired);
+  EXPECT_EQ(retention_reach(retention_rules(), 74.9, 5, false), Reach::kNothing);
+  EXPECT_EQ(retention_reach(retention_rules(), 75, 5, false), Reach::kExpired);
 }
 
 TEST(RetentionRules, TheOldestFileWhenTheDiskIsFuller) {
-  EXPECT_EQ(retention_reach(rules(), 84.9, 5, false), Reach::kExpired);
-  EXPECT_EQ(retention_reach(rules(), 85, 5, false), Reach::kOldest);
-  auto config = rules();
+  EXPECT_EQ(retention_reach(retention_rules(), 84.9, 5, false), Reach::kExpired);
+  EXPECT_EQ(retention_reach(retention_rules(), 85, 5, false), Reach::kOldest);
+  auto config = retention_rules();
   config.clean_file_forcibly_enable = false;
   EXPECT_EQ(retention_reach(config, 99, 5, false), Reach::kExpired);
 }
 
 TEST(RetentionRules, MessagesAreRefusedWhenItIsFullest) {
-  EXPECT_FALSE(refuses_messages(rules(), 89.9));
-  EXPECT_TRUE(refuses_messages(rules(), 90));
+  EXPECT_FALSE(refuses_messages(retention_rules(), 89.9));
+  EXPECT_TRUE(refuses_messages(retention_rules(), 90));
 }
 
 TEST(RetentionRules, AnUnknownDiskIsNotFull) {
-  EXPECT_EQ(retention_reach(rules(), -100, 5, false), Reach::kNothing);
-  EXPECT_FALSE(refuses_messages(rules(), -100));
+  EXPECT_EQ(retention_reach(retention_rules(), -100, 5, false), Reach::kNothing);
+  EXPECT_FALSE(refuses_messages(retention_rules(), -100));
 }
 
 class RetentionTest : public ::testing::Test {
