@@ -16,6 +16,7 @@ gantry_library(NAME cli
     backup/verify_backups.cc
     bench/bench_commands.cc
     bench/bench_report.cc
+    bench/bench_runs.cc
     bench/consume_load.cc
     bench/grpc_channel.cc
     bench/grpc_messages.cc

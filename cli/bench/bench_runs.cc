@@ -1,0 +1,429 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/bench/bench_runs.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <random>
+#include <set>
+#include <utility>
+
+#include "cli/bench/bench_report.h"
+#include "cli/bench/consume_load.h"
+#include "cli/bench/pop_load.h"
+#include "cli/bench/produce_load.h"
+#include "cli/bench/receive_load.h"
+#include "cli/bench/request_load.h"
+#include "cli/common/json_output.h"
+#include "cli/common/places.h"
+#include "cli/common/text.h"
+#include "cli/common/wait.h"
+#include "client/send_request.h"
+#include "net/connection.h"
+#include "process/open_files.h"
+
+namespace gantry::cli {
+namespace {
+
+using std::chrono::duration_cast;
+using std::chrono::steady_clock;
+
+constexpr double kDefaultSeconds = 10;
+
+steady_clock::time_point after(steady_clock::time_point begin, double time) {
+  return begin + duration_cast<steady_clock::duration>(std::chrono::duration<double>(time));
+}
+
+// How long the run may last: as asked for, without end when a count ends it.
+steady_clock::time_point deadline(const BenchOptions& options, steady_clock::time_point begin) {
+  if (options.seconds > 0) return after(begin, options.seconds);
+  if (options.count > 0) return begin + std::chrono::hours(24);
+  return after(begin, kDefaultSeconds);
+}
+
+using Queues = std::vector<client::QueueAddress>;
+
+// Those that `choose` finds in the topic's route; a Failure when there are none.
+std::expected<Queues, Failure> queues_of(Context& context, const std::string& topic,
+                                         decltype(client::writable_queues)& choose,
+                                         std::string_view kind) {
+  const auto route = context.route(topic);
+  if (!route) return std::unexpected(route.error());
+  Queues queues = choose(topic, *route);
+  if (!queues.empty()) return queues;
+  return fail(ExitCode::kFailed, Cause::kNoQueue,
+              fmt::format("topic {} has no {} queue", topic, kind),
+              fmt::format("See its permission with: gantry topic describe {}", topic));
+}
+
+std::expected<Queues, Failure> writable(Context& context, const std::string& topic) {
+  return queues_of(context, topic, client::writable_queues, "writable");
+}
+
+std::expected<Queues, Failure> writable(Context& context, const std::set<std::string>& topics) {
+  Queues all;
+  for (const std::string& topic : topics) {
+    const auto queues = writable(context, topic);
+    if (!queues) return queues;
+    all.insert(all.end(), queues->begin(), queues->end());
+  }
+  return all;
+}
+
+std::expected<Queues, Failure> readable(Context& context, const std::string& topic) {
+  return queues_of(context, topic, client::readable_queues, "readable");
+}
+
+std::expected<std::vector<std::pair<std::string, std::string>>, Failure> parse_properties(
+    const std::vector<std::string>& texts) {
+  client::OutgoingMessage message;
+  for (const std::string& text : texts) {
+    auto property = parse_property(text);
+    if (!property) return bad_usage(property.error().message);
+    message.properties.push_back(std::move(*property));
+  }
+  // What does not fit is better said before the first message.
+  if (const auto text = client::property_text(message, "ID"); !text) {
+    return bad_usage(text.error().message);
+  }
+  return std::move(message.properties);
+}
+
+std::expected<ProduceLoadOptions, Failure> produce_options(const Context& context,
+                                                           const BenchOptions& options) {
+  const auto bytes = parse_bytes(options.size);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
+  auto properties = parse_properties(options.properties);
+  if (!properties) return std::unexpected(properties.error());
+  ProduceLoadOptions load;
+  load.security = context.security();
+  if (!options.deliver_after.empty()) {
+    const auto delay = parse_duration(options.deliver_after);
+    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
+    load.deliver_after = *delay;
+  }
+  load.properties = std::move(*properties);
+  load.body_bytes = *bytes;
+  load.threads = options.threads;
+  load.connections = options.connections;
+  load.inflight = options.inflight;
+  load.batch = options.send_batch;
+  load.count = options.count;
+  load.rate = options.rate;
+  load.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  return load;
+}
+
+// Runs a load second by second until it is done or its time is over. `wait` waits for the load's
+// own end, `take` takes its counts.
+template <class Wait, class Take>
+void run_seconds(Context& context, const BenchOptions& options, BenchReport& report, Wait&& wait,
+                 Take&& take) {
+  if (options.warmup > 0) {
+    wait(after(steady_clock::now(), options.warmup));
+    take();
+  }
+  report.begin();
+  const auto begin = steady_clock::now();
+  const auto end = deadline(options, begin);
+  for (auto tick = begin + std::chrono::seconds(1);; tick += std::chrono::seconds(1)) {
+    const bool done = wait(std::min(tick, end));
+    const auto now = steady_clock::now();
+    if (done || now >= end || context.env.stop.stop_requested()) return;
+    report.add(take());
+    if (report.failed_only()) return;  // as with a wrong expression, which is refused for ever
+  }
+}
+
+Outcome finish(Context& context, const BenchReport& report) {
+  if (context.options.json) {
+    print_json(context, report.json());
+  } else {
+    context.env.out << report.text();
+  }
+  context.env.out << std::flush;
+  return report.outcome();
+}
+
+// After failures the leader may be another one.
+void follow_route(Context& context, const std::set<std::string>& topics, const LoadStats& stats,
+                  ProduceLoad& load) {
+  if (stats.errors == 0) return;
+  if (const auto queues = writable(context, topics)) load.set_queues(*queues);
+}
+
+// --- produce ---
+
+// --- consume ---
+
+std::expected<std::vector<ConsumeLoad::Start>, Failure> starts(Context& context,
+                                                               const std::string& topic,
+                                                               const Place& from, bool to_the_end) {
+  auto queues = readable(context, topic);
+  if (!queues) return std::unexpected(queues.error());
+  std::vector<ConsumeLoad::Start> starts;
+  for (client::QueueAddress& queue : *queues) {
+    client::Broker broker = context.broker(queue.address);
+    const auto offset = offset_of(broker, queue.queue, from);
+    if (!offset) return fail(offset.error());
+    ConsumeLoad::Start start{std::move(queue), *offset, {}};
+    if (to_the_end) {
+      const auto max = broker.max_offset(start.queue.queue);
+      if (!max) return fail(max.error());
+      start.stop_at = *max;
+    }
+    starts.push_back(std::move(start));
+  }
+  return starts;
+}
+
+ConsumeLoadOptions consume_options(const Context& context, const BenchOptions& options) {
+  ConsumeLoadOptions load;
+  load.security = context.security();
+  load.pull.messages_max = options.batch;
+  if (!options.sql.empty()) {
+    load.pull.expression = options.sql;
+    load.pull.expression_type = "SQL92";
+  }
+  load.threads = options.threads;
+  load.connections = options.connections;
+  load.count = options.count;
+  return load;
+}
+
+// Runs a load that ends by itself, or is cut off, and shows what it has done.
+template <class Load>
+Outcome watch(Context& context, const BenchOptions& options, Load& load) {
+  BenchReport report(context, "received", options.progress);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] { return load.take_stats(); });
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+// --- request and reply ---
+
+// --- both ---
+
+// `missing`: messages that were sent and have not arrived, those of the warm-up too.
+Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport& received,
+                    std::int64_t missing) {
+  if (context.options.json) {
+    print_json(context, {{"sent", sent.json()}, {"received", received.json()}});
+  } else {
+    context.env.out << sent.text() << '\n' << received.text();
+  }
+  context.env.out << std::flush;
+  if (auto outcome = sent.outcome(); !outcome) return outcome;
+  if (auto outcome = received.outcome(); !outcome) return outcome;
+  if (missing <= 0 || context.env.stop.stop_requested()) return {};
+  return fail(ExitCode::kFailed, Cause::kPartlyDone,
+              fmt::format("{} messages that were sent have not arrived", format_count(missing)));
+}
+
+// Sends while `consumer` waits. It must get each message `copies` times.
+template <class Consumer>
+Outcome exchange_messages(Context& context, const BenchOptions& options,
+                          const std::set<std::string>& topics, const ProduceLoadOptions& sending,
+                          Consumer& consumer, int copies) {
+  const auto queues = writable(context, topics);
+  if (!queues) return std::unexpected(queues.error());
+  ProduceLoad producer(sending, *queues);
+  if (sending.is_application) producer.connect_and_start(context.env.stop);
+  BenchReport sent(context, "sent", false);
+  BenchReport received(context, "received", options.progress);
+  std::int64_t sent_before = 0;  // in the warm-up
+  std::int64_t received_before = 0;
+  bool counting = options.warmup <= 0;
+  run_seconds(
+      context, options, received,
+      [&](steady_clock::time_point until) { return producer.wait_done(context.env.stop, until); },
+      [&] {
+        const LoadStats stats = producer.take_stats();
+        follow_route(context, topics, stats, producer);
+        LoadStats arrived = consumer.take_stats();
+        if (counting) {
+          sent.add(stats);
+        } else {
+          counting = true;
+          sent_before = stats.messages;
+          received_before = arrived.messages;
+          sent.begin();
+        }
+        return arrived;
+      });
+  producer.finish();
+  sent.end();
+  sent.add(producer.take_stats());
+  const std::int64_t all = copies * (sent_before + sent.total().messages);
+  consumer.wait_count(all, context.env.stop,
+                      steady_clock::now() + std::chrono::milliseconds(context.options.timeout_ms));
+  received.end();
+  received.add(consumer.take_stats());
+  return finish_both(context, sent, received, all - received_before - received.total().messages);
+}
+
+std::string new_mark_prefix() { return fmt::format("{:08x}-", std::random_device{}()); }
+
+// --- application ---
+
+std::vector<std::string> numbered_groups(std::string_view kind, int count) {
+  std::vector<std::string> groups;
+  groups.reserve(static_cast<std::size_t>(count));
+  for (int i = 1; i <= count; ++i) groups.push_back(fmt::format("GANTRY_BENCH_{}_{}", kind, i));
+  return groups;
+}
+
+Outcome with_push_consumers(Context& context, const BenchOptions& options,
+                            const std::set<std::string>& topics,
+                            const ProduceLoadOptions& sending) {
+  std::vector<ConsumeLoad::Start> all;
+  for (const std::string& topic : topics) {
+    const auto begin = starts(context, topic, {Place::Kind::kLatest, 0}, false);
+    if (!begin) return std::unexpected(begin.error());
+    all.insert(all.end(), begin->begin(), begin->end());
+  }
+  ConsumeLoadOptions consume = consume_options(context, options);
+  consume.count = 0;
+  consume.groups = numbered_groups("PUSH", options.groups);
+  consume.mark_prefix = sending.mark_prefix;
+  ConsumeLoad consumer(consume, all);
+  return exchange_messages(context, options, topics, sending, consumer, options.groups);
+}
+
+Outcome with_grpc_consumers(Context& context, const BenchOptions& options,
+                            const std::set<std::string>& topics,
+                            const ProduceLoadOptions& sending) {
+  const auto queues = writable(context, topics);
+  if (!queues) return std::unexpected(queues.error());
+  ReceiveLoad consumer({.grpc = sending.grpc,
+                        .groups = numbered_groups("GRPC", options.groups),
+                        .mark_prefix = sending.mark_prefix,
+                        .threads = options.threads,
+                        .timeout = sending.timeout},
+                       *queues);
+  consumer.wait_started(context.env.stop);
+  if (const LoadStats stats = consumer.take_stats(); stats.errors > 0) {
+    return fail(ExitCode::kFailed, Cause::kPartlyDone,
+                fmt::format("the gRPC consumers cannot start: {}",
+                            stats.error_kinds.begin()->second.example));
+  }
+  return exchange_messages(context, options, topics, sending, consumer, options.groups);
+}
+
+}  // namespace
+
+Outcome bench_produce(Context& context, const BenchOptions& options) {
+  const auto load_options = produce_options(context, options);
+  if (!load_options) return std::unexpected(load_options.error());
+  const auto queues = writable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  BenchReport report(context, "sent", options.progress);
+  ProduceLoad load(*load_options, *queues);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] {
+        LoadStats stats = load.take_stats();
+        follow_route(context, {options.topic}, stats, load);
+        return stats;
+      });
+  load.finish();
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+Outcome bench_consume(Context& context, const BenchOptions& options) {
+  const auto place = parse_place(options.from, context.env.clock.wall_ms());
+  if (!place) return bad_usage("--from: " + place.error().message);
+  const bool waits = options.seconds > 0 || options.count > 0;
+  const auto queues = starts(context, options.topic, *place, !waits);
+  if (!queues) return std::unexpected(queues.error());
+  BenchOptions bounded = options;
+  if (!waits) bounded.seconds = 86'400;  // the ends of the queues end it
+  ConsumeLoad load(consume_options(context, options), *queues);
+  return watch(context, bounded, load);
+}
+
+Outcome bench_pop(Context& context, const BenchOptions& options) {
+  const auto queues = readable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  PopLoadOptions load_options;
+  load_options.security = context.security();
+  load_options.topic = options.topic;
+  load_options.pop.group = options.group;
+  load_options.pop.messages_max = options.batch;
+  load_options.threads = options.threads;
+  load_options.connections = options.connections;
+  load_options.count = options.count;
+  load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  PopLoad load(load_options, *queues);
+  return watch(context, options, load);
+}
+
+Outcome bench_request(Context& context, const BenchOptions& options) {
+  const auto bytes = parse_bytes(options.size);
+  if (!bytes) return bad_usage("--size: " + bytes.error().message);
+  const auto queues = writable(context, options.topic);
+  if (!queues) return std::unexpected(queues.error());
+  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
+  if (!begin) return std::unexpected(begin.error());
+  RequestLoadOptions load_options;
+  load_options.security = context.security();
+  load_options.topic = options.topic;
+  load_options.body_bytes = *bytes;
+  load_options.threads = options.threads;
+  load_options.connections = options.connections;
+  load_options.inflight = options.inflight;
+  load_options.count = options.count;
+  load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
+  BenchReport report(context, "answered", options.progress);
+  RequestLoad load(load_options, *queues, *begin);
+  run_seconds(
+      context, options, report,
+      [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
+      [&] { return load.take_stats(); });
+  load.finish();
+  report.end();
+  report.add(load.take_stats());
+  return finish(context, report);
+}
+
+Outcome bench_both(Context& context, const BenchOptions& options) {
+  auto sending = produce_options(context, options);
+  if (!sending) return std::unexpected(sending.error());
+  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
+  if (!begin) return std::unexpected(begin.error());
+  ConsumeLoadOptions consume = consume_options(context, options);
+  consume.count = 0;
+  consume.mark_prefix = sending->mark_prefix = new_mark_prefix();
+  ConsumeLoad consumer(consume, *begin);
+  return exchange_messages(context, options, {options.topic}, *sending, consumer, 1);
+}
+
+Outcome bench_application(Context& context, const BenchOptions& options) {
+  auto sending = produce_options(context, options);
+  if (!sending) return std::unexpected(sending.error());
+  process::raise_open_files_limit();
+  sending->is_application = true;
+  sending->mark_prefix = new_mark_prefix();
+  std::set<std::string> topics(options.topics.begin(), options.topics.end());
+  if (topics.empty() && !options.grpc.empty())
+    return bad_usage(
+        fmt::format("--grpc needs a topic, because {} is a system topic", kBenchTopic));
+  if (topics.empty()) topics.insert(kBenchTopic);
+  if (options.grpc.empty()) return with_push_consumers(context, options, topics, *sending);
+  if (const auto address = net::parse_host_port(options.grpc); !address) {
+    return bad_usage("--grpc: " + address.error().message);
+  }
+  sending->grpc = {.address = options.grpc,
+                   .layer = context.security().layer,
+                   .user = {.user = context.options.user, .password = context.options.password}};
+  return with_grpc_consumers(context, options, topics, *sending);
+}
+
+}  // namespace gantry::cli
