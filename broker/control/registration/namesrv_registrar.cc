@@ -237,10 +237,15 @@ NamesrvRegistrar::Registration NamesrvRegistrar::next_registration(Namesrv& name
   constexpr std::size_t kFewTopics = 64;
   const bool sends_changes =
       namesrv.takes_parts && namesrv.unsent.has_only_changes() && table.size() > kFewTopics;
-  if (!sends_changes &&
-      fit_into(table, namesrv.takes_parts ? RegistrationParts::kPartBytes : kWholeBytesMax)) {
+  if (!sends_changes && fit_into(table, RegistrationParts::kPartBytes)) {
     namesrv.unsent.note_all_told(table.data_version());
     return registration({table.all().begin(), table.all().end()}, table.data_version(), true);
+  }
+  if (!namesrv.takes_parts && table.size() < namesrv.too_many_topics) {
+    namesrv.unsent.note_all_told(table.data_version());
+    Registration whole = registration({}, table.data_version(), true);
+    whole.needs_all_topics = true;
+    return whole;
   }
   RegistrationParts::Part part = namesrv.unsent.take(table);
   if (!namesrv.takes_parts) {
@@ -289,15 +294,17 @@ NamesrvRegistrar::Registration NamesrvRegistrar::registration(
   // NameServer ignores an update whose version is unchanged.
   version.timestamp_ms += own_perm() ^ kReadWrite;
   body.topic_configs.data_version = version;
-  for (const protocol::TopicConfig* topic : topics) {
-    protocol::TopicConfig& shown =
-        body.topic_configs.topics.emplace(topic->topic_name, *topic).first->second;
-    shown.perm = visible_perm(*topic);
-    shown.topic_sys_flag = topic->sys_flag_in_route();
-    if (topic->mapping)
-      body.topic_configs.mapping_infos.emplace(topic->topic_name, *topic->mapping);
-  }
+  for (const protocol::TopicConfig* topic : topics) add_topic(body, *topic);
   return {std::move(header), std::move(body), std::nullopt};
+}
+
+void NamesrvRegistrar::add_topic(protocol::RegisterBrokerBody& body,
+                                 const protocol::TopicConfig& topic) const {
+  protocol::TopicConfig& shown =
+      body.topic_configs.topics.emplace(topic.topic_name, topic).first->second;
+  shown.perm = visible_perm(topic);
+  shown.topic_sys_flag = topic.sys_flag_in_route();
+  if (topic.mapping) body.topic_configs.mapping_infos.emplace(topic.topic_name, *topic.mapping);
 }
 
 protocol::Command NamesrvRegistrar::Registration::encode() const {
@@ -331,9 +338,47 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   if (broker_id() != 0) namesrv.follower = broker_id();
   Registration next = next_registration(namesrv);
   const Sent sent{*broker_id(), own_address(), next.place.has_value()};
-  if (next.body.topic_configs.topics.size() <= kTopicsEncodedOnShardMax)
+  if (!next.needs_all_topics && next.body.topic_configs.topics.size() <= kTopicsEncodedOnShardMax)
     return send_encoded(address, sent, next.encode());
   namesrv.encoding = Namesrv::Encoding::kCurrent;
+  if (next.needs_all_topics) return copy_topics(address, sent, std::move(next));
+  encode_and_send(address, sent, std::move(next));
+}
+
+// A topic that changes between two slices gives the table a new version, which is sent next.
+void NamesrvRegistrar::copy_topics(const std::string& address, const Sent& sent,
+                                   Registration empty) {
+  Namesrv& namesrv = namesrvs_[address];
+  const auto whole = std::make_shared<Registration>(std::move(empty));
+  const auto copy = [this, &namesrv, whole, perm = own_perm(), next = std::string(),
+                     bytes = std::size_t{0}](WorkBudget& budget) mutable {
+    constexpr WorkBudget::Cost kByteCost{4};
+    const state::TopicTable& table = context_.storage.state().topics();
+    auto at = table.all().lower_bound(next);
+    for (; at != table.all().end() && !budget.is_spent(); ++at) {
+      add_topic(whole->body, **at);
+      bytes += json_bytes(**at);
+      budget.spend(kByteCost, json_bytes(**at));
+    }
+    if (bytes > kWholeBytesMax) namesrv.too_many_topics = table.size();
+    if (bytes > kWholeBytesMax || perm != own_perm())
+      namesrv.encoding = Namesrv::Encoding::kOutdated;
+    if (at == table.all().end() || namesrv.encoding == Namesrv::Encoding::kOutdated) return true;
+    next = (*at)->topic_name;
+    return false;
+  };
+  if (!namesrv.copying)
+    namesrv.copying = std::make_unique<runtime::Slices>(context_.loop, context_.clock);
+  namesrv.copying->start({copy}, [this, &namesrv, address, sent, whole] {
+    if (namesrv.encoding == Namesrv::Encoding::kCurrent)
+      return encode_and_send(address, sent, std::move(*whole));
+    context_.loop.offload([unused = std::move(*whole)] {}, [] {});  // frees it off the shard
+    on_encoded(address, sent, {});
+  });
+}
+
+void NamesrvRegistrar::encode_and_send(const std::string& address, const Sent& sent,
+                                       Registration next) {
   const auto request = std::make_shared<protocol::Command>();
   context_.loop.offload([request, next = std::move(next)] { *request = next.encode(); },
                         lifetime_.guard([this, address, sent, request] {
@@ -348,6 +393,7 @@ void NamesrvRegistrar::on_encoded(const std::string& address, const Sent& sent,
   using enum Namesrv::Encoding;
   const Namesrv::Encoding encoding = std::exchange(found->second.encoding, kNone);
   if (encoding == kNone) return;  // the NameServer was removed and added again
+  if (found->second.copying) found->second.copying->stop();
   if (encoding == kCurrent) return send_encoded(address, sent, std::move(request));
   found->second.unsent.forget();
   found->second.unsent.want_round();

@@ -28,6 +28,7 @@
 #include "net/remoting_client.h"
 #include "protocol/name_server_headers.h"
 #include "protocol/register_broker.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -105,13 +106,17 @@ class NamesrvRegistrar final : private LifecycleListener,
     int probes_left = 0;
     // Whether a register or unregister request to this NameServer awaits its response.
     bool in_flight = false;
-    // Whether that request is still being encoded on another thread, and may still be sent then.
+    // Whether that request is still being copied or encoded, and may still be sent then.
     enum class Encoding : std::uint8_t { kNone, kCurrent, kOutdated };
     Encoding encoding = Encoding::kNone;
     RegistrationParts unsent;
     // Whether the NameServer accepts topics split over several kRegisterPart requests. Assumed
     // until it rejects one.
     bool takes_parts = true;
+    // For a NameServer that takes no parts: the job that copies the topics, and the size of the
+    // table when it last did not fit into one request.
+    std::unique_ptr<runtime::Slices> copying;
+    std::size_t too_many_topics = SIZE_MAX;
     // The brokerId that this member registered as a follower. Needed to remove that registration
     // when it becomes the leader.
     std::optional<std::int64_t> follower;
@@ -125,6 +130,7 @@ class NamesrvRegistrar final : private LifecycleListener,
     protocol::RegisterBrokerHeader header;
     protocol::RegisterBrokerBody body;
     std::optional<protocol::RegistrationPart> place;  // set for a kRegisterPart request
+    bool needs_all_topics = false;                    // copy_topics() has yet to add them
 
     protocol::Command encode() const;  // any thread
   };
@@ -146,6 +152,8 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Registers all topics at this NameServer, after any registration in flight has completed.
   void send_registration(const std::string& address);
   void send_unsent(const std::string& address);
+  void copy_topics(const std::string& address, const Sent& sent, Registration empty);
+  void encode_and_send(const std::string& address, const Sent& sent, Registration next);
   void on_encoded(const std::string& address, const Sent& sent, protocol::Command request);
   void send_encoded(const std::string& address, const Sent& sent, protocol::Command request);
   void outdate_encodings();
@@ -173,6 +181,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   Registration next_registration(Namesrv& namesrv);
   Registration registration(const std::vector<const protocol::TopicConfig*>& topics,
                             protocol::DataVersion version, bool lists_all_topics) const;
+  void add_topic(protocol::RegisterBrokerBody& body, const protocol::TopicConfig& topic) const;
   // Returns the topic's permission for routes, which is limited by the broker's own permission.
   std::int32_t visible_perm(const protocol::TopicConfig& topic) const;
   std::string own_address() const;

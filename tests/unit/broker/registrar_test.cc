@@ -328,6 +328,29 @@ TEST_F(ManyTopicsRegistrar, ANameServerThatTakesNoPartsGetsAllAtOnce) {
   EXPECT_EQ(parts().size(), 1U);
 }
 
+// The table is copied in slices, so these changes fall before, into and after a copy.
+TEST_F(ManyTopicsRegistrar, NoRegistrationOmitsATopicWhileOthersChange) {
+  names.on(RequestCode::kRegisterPart,
+           refuse(ResponseCode::kRequestCodeNotSupported, "not supported"));
+  start_with_many();
+  constexpr int kDeleted = 4;
+  for (int i = 0; i < kDeleted; ++i) {
+    rig.call(RequestCode::kUpdateBrokerConfig, {},
+             i % 2 == 0 ? "brokerPermission=4\n" : "brokerPermission=6\n");
+    delete_topic(name(i));
+  }
+  rig.create_topic("New");
+  ASSERT_TRUE(registered(names, "New"));
+  EXPECT_FALSE(topics_of(registrations().back()).contains(name(kDeleted - 1)));
+  for (const Command& registration : registrations()) {
+    const auto topics = topics_of(registration);
+    for (int i = kDeleted; i < kTopics; ++i) {
+      ASSERT_TRUE(topics.contains(name(i))) << i;
+      ASSERT_EQ(topics.at(name(i)).perm, topics.at(name(kDeleted)).perm) << i;
+    }
+  }
+}
+
 class SingleTopicRegistrar : public Registrar {
  protected:
   SingleTopicRegistrar() { rig.config.enable_single_topic_register = true; }
