@@ -21,11 +21,6 @@ void ConsumerReports::refresh() {
   if (round_ || (begun_us_ && now_us - *begun_us_ < kIntervalUs)) return;
   begun_us_ = now_us;
   round_ = Round{};
-  for (const auto& [name, group] : clients_.all_consumers()) {
-    for (const auto& [id, channel] : group.channels) {
-      round_->questions.push_back({{name, id}, channel.client_id, channel.session});
-    }
-  }
   go_on();
 }
 
@@ -35,14 +30,27 @@ const ConsumerReports::Topics* ConsumerReports::find(std::string_view group,
   return found != reports_.end() ? &found->second : nullptr;
 }
 
+bool ConsumerReports::has_question() {
+  const auto& groups = clients_.all_consumers();
+  for (auto at = groups.lower_bound(round_->next_group);
+       round_->questions.empty() && at != groups.end(); ++at) {
+    const auto& [name, group] = *at;
+    round_->next_group = name + '\0';
+    for (const auto& [id, channel] : group.channels)
+      round_->questions.push_back({{name, id}, channel.client_id, channel.session});
+  }
+  return !round_->questions.empty();
+}
+
 void ConsumerReports::go_on() {
-  while (round_->waiting < kAtOnce && !round_->questions.empty()) {
+  while (round_->waiting < kAtOnce && has_question()) {
     const Question question = std::move(round_->questions.front());
     round_->questions.pop_front();
     ask(question);
   }
   if (round_->waiting > 0) return;
-  reports_ = std::move(round_->answers);
+  // A large table takes long to free.
+  context_.loop.offload([outdated = std::exchange(reports_, std::move(round_->answers))] {}, [] {});
   round_.reset();
 }
 

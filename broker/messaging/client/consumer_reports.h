@@ -50,12 +50,14 @@ class ConsumerReports {
     std::shared_ptr<ClientSession> session;
   };
   struct Round {
-    std::deque<Question> questions;
-    std::size_t waiting = 0;  // requests in flight
+    std::string next_group;          // the first whose members are not in `questions` yet
+    std::deque<Question> questions;  // of one group
+    std::size_t waiting = 0;         // requests in flight
     std::map<Key, Topics> answers;
     std::size_t bytes = 0;  // memory of `answers`
   };
 
+  bool has_question();
   void go_on();
   void ask(const Question& question);
   void take(const Key& key, Result<protocol::ConsumerRunningInfo> report);
