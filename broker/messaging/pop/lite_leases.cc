@@ -4,15 +4,16 @@
 #include <algorithm>
 
 #include "protocol/lite.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
-std::vector<LiteLeases::Lease> LiteLeases::maybe_before(std::string_view topic,
-                                                        LogPosition limit) const {
+std::vector<LiteLeases::Lease> LiteLeases::next_slice(Walk& walk, WorkBudget& budget) const {
   std::vector<Lease> found;
+  const std::string& topic = walk.topic;
   const state::StateMachine& state = context_.storage.state();
-  state.pops().tree().for_each([&](const std::string& group, const std::string& queue,
-                                   const auto& windows) {
+  const auto visit_row = [&](const std::string& group, const std::string& queue,
+                             const auto& windows) {
     const state::LiteTopic* const lite = state.lites().find_queue(queue);
     const auto name = protocol::split_lite_queue(queue);
     if (lite == nullptr || (!topic.empty() && name && name->topic != topic)) return;
@@ -22,59 +23,73 @@ std::vector<LiteLeases::Lease> LiteLeases::maybe_before(std::string_view topic,
             std::ranges::upper_bound(lite->places(), offset, {}, &state::LiteTopic::Place::offset);
         LogPosition bound =
             behind == lite->places().begin() ? LogPosition(0) : std::prev(behind)->position;
-        if (const auto read = found_.find({queue, offset}); read != found_.end()) {
+        if (const auto read = found_.find({{group, queue, id}, offset}); read != found_.end()) {
           const std::string& its_topic = read->second.topic;
           if (!topic.empty() && !its_topic.empty() && its_topic != topic) continue;
           bound = std::max(bound, read->second.position);
         }
         if (offset + 1 == lite->end()) bound = lite->last();
-        if (bound >= limit) break;
+        if (bound >= walk.limit) break;
         found.push_back(
             {{group, queue, id}, offset, std::max(bound, context_.storage.log().begin())});
       }
     }
-  });
+  };
+  walk.is_complete = state.pops().tree().walk(walk.next, budget, visit_row);
   return found;
 }
 
-std::optional<LogPosition> LiteLeases::needed_before(LogPosition limit) const {
-  const std::vector<Lease> leases = maybe_before({}, limit);
-  if (leases.empty()) return std::nullopt;
-  return std::ranges::min(leases, {}, &Lease::not_before).not_before;
+bool LiteLeases::find_needed(HoldSearch& search, WorkBudget& budget) const {
+  Walk walk{{}, search.limit, std::move(search.next)};
+  for (const Lease& lease : next_slice(walk, budget)) search.add(lease.not_before);
+  search.next = std::move(walk.next);
+  return walk.is_complete;
 }
 
-// Whether `topic` has messages below `limit` that await a POP ack.
 // A message in a light message queue can belong to any topic. It is ignored until its topic is
 // looked up, so that one busy queue cannot block the expiry of all topics.
-bool LiteLeases::needs_before(std::string_view topic, LogPosition limit) const {
-  return std::ranges::any_of(maybe_before(topic, limit), [&](const Lease& lease) {
-    return protocol::is_lite_queue(lease.of.topic) ||
-           found_.contains({lease.of.topic, lease.offset});
-  });
+void LiteLeases::check_moved(Walk walk, std::move_only_function<void(bool)> done) {
+  WorkBudget budget(runtime::Slices::kSlice);
+  for (const Lease& lease : next_slice(walk, budget)) {
+    if (protocol::is_lite_queue(lease.of.topic) || found_.contains({lease.of, lease.offset}))
+      return done(false);
+  }
+  if (walk.is_complete) return done(true);
+  context_.loop.post(
+      lifetime_.guard([this, walk = std::move(walk), done = std::move(done)]() mutable {
+        check_moved(std::move(walk), std::move(done));
+      }));
 }
 
 void LiteLeases::forget_acked() {
-  const std::vector<Lease> leases = maybe_before({}, LogPosition(INT64_MAX));
-  auto earlier = std::exchange(found_, {});
-  for (const Lease& lease : leases) found_.insert(earlier.extract({lease.of.topic, lease.offset}));
+  std::erase_if(found_, [&pops = context_.storage.state().pops()](const auto& entry) {
+    const auto& [of, offset] = entry.first;
+    const state::PopWindow* const window = pops.find(of.group, of.topic, of.queue_id);
+    return window == nullptr || window->find(offset) == nullptr;
+  });
 }
 
-void LiteLeases::relocate_in(std::string_view topic, LogPosition limit,
-                             std::move_only_function<void()> done) {
+void LiteLeases::relocate(LogPosition limit, std::move_only_function<void()> done) {
   forget_acked();
-  Round round{std::string(topic), limit, maybe_before(topic, limit), 0, std::move(done)};
-  std::ranges::reverse(round.left);
-  go_on(std::move(round));
+  go_on({{{}, limit}, limit, std::move(done)});
+}
+
+void LiteLeases::move_before(const std::string& topic, LogPosition limit,
+                             std::move_only_function<void(bool)> done) {
+  forget_acked();
+  go_on({{topic, limit}, limit, [this, topic, limit, done = std::move(done)]() mutable {
+           check_moved({topic, limit}, std::move(done));
+         }});
 }
 
 void LiteLeases::release_gone() {
   forget_acked();
   // No message lies before position 0, so the round relocates none.
-  go_on({{}, LogPosition(0), maybe_before({}, LogPosition(INT64_MAX)), 0, [] {}});
+  go_on({{{}, LogPosition(INT64_MAX)}, LogPosition(0), [] {}});
 }
 
 void LiteLeases::go_on_later(Round round) {
-  round.left.pop_back();
+  if (!round.left.empty()) round.left.pop_back();
   round.fetches = 0;
   context_.loop.post(
       lifetime_.guard([this, round = std::move(round)]() mutable { go_on(std::move(round)); }));
@@ -84,7 +99,14 @@ void LiteLeases::go_on(Round round) {
   // The limit on disk or bucket reads to find one message. A lite topic's records form a linked
   // list, and reaching one can take 64 reads.
   constexpr int kFetchesMax = 128;
-  if (round.left.empty() || !context_.storage.leading()) return round.done();
+  if (!context_.storage.leading()) return round.done();
+  if (round.left.empty() && !round.walk.is_complete) {
+    WorkBudget budget(runtime::Slices::kSlice);
+    round.left = next_slice(round.walk, budget);
+    std::ranges::reverse(round.left);
+  }
+  if (round.left.empty())
+    return round.walk.is_complete ? round.done() : go_on_later(std::move(round));
   const Lease next = round.left.back();
   const auto* const window =
       context_.storage.state().pops().find(next.of.group, next.of.topic, next.of.queue_id);
@@ -93,7 +115,7 @@ void LiteLeases::go_on(Round round) {
   const state::PopFinish::Delivery delivery{next.offset, lease->popped_ms};
   const PullResult read = reader_.read(next.of.topic, next.offset, 1, 1);
   if (read.missing) {
-    found_.try_emplace({next.of.topic, next.offset});
+    found_.try_emplace({next.of, next.offset});
     if (++round.fetches > kFetchesMax) return go_on_later(std::move(round));
     return fetch_missing(
         context_, *read.missing,
@@ -104,8 +126,9 @@ void LiteLeases::go_on(Round round) {
   const auto record = protocol::decode_record(read.records);
   const bool is_gone = !record || read.next_begin != next.offset + 1;
   if (!is_gone) {
-    found_[{next.of.topic, next.offset}] = {record->position, std::string(record->topic)};
-    if (record->position >= round.limit || (!round.topic.empty() && record->topic != round.topic))
+    found_[{next.of, next.offset}] = {record->position, std::string(record->topic)};
+    const std::string& topic = round.walk.topic;
+    if (record->position >= round.moves_before || (!topic.empty() && record->topic != topic))
       return go_on_later(std::move(round));
   }
   WhenDone then = lifetime_.guard([this, round = std::move(round)](const Verdict&) mutable {

@@ -27,16 +27,15 @@ class LiteLeases final : public RetentionHold {
   std::string_view needs() const override {
     return "unacknowledged messages of lite topics and light message queues";
   }
-  std::optional<LogPosition> needed_before(LogPosition limit) const override;
-  void relocate(LogPosition limit, std::move_only_function<void()> done) override {
-    relocate_in({}, limit, std::move(done));
-  }
+  bool find_needed(HoldSearch& search, WorkBudget& budget) const override;
+  void relocate(LogPosition limit, std::move_only_function<void()> done) override;
   // Like relocate(), but only for `topic`, whose messages before `limit` are about to expire.
-  void relocate_in(std::string_view topic, LogPosition limit, std::move_only_function<void()> done);
+  // `done` gets true if all were moved.
+  void move_before(const std::string& topic, LogPosition limit,
+                   std::move_only_function<void(bool)> done);
   // Ends the leases of messages that were purged, or deleted with their topic. A light message
   // queue can have such messages between those of other topics.
   void release_gone();
-  bool needs_before(std::string_view topic, LogPosition limit) const;
 
  private:
   struct Lease {
@@ -48,18 +47,25 @@ class LiteLeases final : public RetentionHold {
     LogPosition position;
     std::string topic;  // empty if the record could not be read
   };
-  struct Round {
-    std::string topic;  // Empty means all topics.
+  // A walk over the unacknowledged messages of `topic` (of all topics if empty), except those known
+  // to lie at or after `limit`.
+  struct Walk {
+    std::string topic;
     LogPosition limit;
-    std::vector<Lease> left;
+    state::RowCursor next{};
+    bool is_complete = false;
+  };
+  struct Round {
+    Walk walk;
+    LogPosition moves_before;
+    std::move_only_function<void()> done;
+    std::vector<Lease> left{};  // of the current slice
     // The disk or bucket reads made so far for the current message, left.back().
     int fetches = 0;
-    std::move_only_function<void()> done;
   };
 
-  // Returns the unacknowledged messages of `topic` (of all topics if empty), except those known to
-  // lie at or after `limit`.
-  std::vector<Lease> maybe_before(std::string_view topic, LogPosition limit) const;
+  std::vector<Lease> next_slice(Walk& walk, WorkBudget& budget) const;
+  void check_moved(Walk walk, std::move_only_function<void(bool)> done);
   void forget_acked();
   void go_on(Round round);
   void go_on_later(Round round);
@@ -68,9 +74,8 @@ class LiteLeases final : public RetentionHold {
   PopService& pops_;
   LeaseRelocator& relocator_;
   LiteReader reader_;
-  // Caches each message's position and topic, which take a log read to find out. The key is (queue
-  // name, offset).
-  std::map<std::pair<std::string, QueueOffset>, Found> found_;
+  // Caches each message's position and topic, which take a log read to find out.
+  std::map<std::pair<state::QueueKey, QueueOffset>, Found> found_;
   Lifetime lifetime_;
 };
 

@@ -35,6 +35,7 @@ bool StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
   const std::int64_t now_us = context_.clock.steady_us();
   const std::int64_t passed_ms = context_.storage.store_time().passed_ms();
   const auto visit_window = [&](const state::QueueKey& of, const state::PopWindow& window) {
+    if (window.leases().empty()) return;
     const QueueBounds bounds =
         queue_bounds(context_, of.topic, of.queue_id).value_or(QueueBounds());
     const index::ConsumeQueue* const queue = bounds.local;
@@ -73,11 +74,16 @@ bool StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
 }
 
 bool StaleLeaseMover::find_old(LogPosition limit, std::int64_t span, Round& round) const {
-  visit_old(limit, span, round.stuck_groups, [&](StaleLease stale) {
+  const auto add_to_batch = [&](StaleLease stale) {
     round.left.push_back(std::move(stale));
     return round.left.size() < kLeaseMovesAtOnce;
-  });
-  return !round.left.empty();
+  };
+  WorkBudget budget(runtime::Slices::kSlice);
+  state::RowCursor next = round.next;
+  const bool is_complete = visit_old(limit, span, round.stuck_groups, add_to_batch, next, budget);
+  if (!round.left.empty()) return true;  // this slice is searched again after the moves
+  round.next = std::move(next);
+  return !is_complete;
 }
 
 bool StaleLeaseMover::find_before(const std::string& topic, const state::TopicStart& start,
@@ -107,13 +113,12 @@ void StaleLeaseMover::move_before(const std::string& topic, const state::TopicSt
   });
 }
 
-std::optional<LogPosition> StaleLeaseMover::needed_before(LogPosition limit) const {
-  std::optional<LogPosition> oldest;
-  visit_old(limit, kAnySpan, {}, [&](const StaleLease& stale) {
-    if (!oldest || stale.position < *oldest) oldest = stale.position;
+bool StaleLeaseMover::find_needed(HoldSearch& search, WorkBudget& budget) const {
+  const auto add_to_search = [&](const StaleLease& stale) {
+    if (stale.position) search.add(*stale.position);
     return true;
-  });
-  return oldest;
+  };
+  return visit_old(search.limit, kAnySpan, {}, add_to_search, search.next, budget);
 }
 
 void StaleLeaseMover::relocate(LogPosition limit, std::move_only_function<void()> done) {

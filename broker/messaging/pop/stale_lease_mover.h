@@ -32,7 +32,7 @@ class StaleLeaseMover final : public RetentionHold {
   StaleLeaseMover(MessagingContext& context, PopService& pops, LeaseRelocator& relocator);
 
   std::string_view needs() const override { return "unacknowledged POP messages"; }
-  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  bool find_needed(HoldSearch& search, WorkBudget& budget) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
   // Moves the topic's popped, unacknowledged messages below start.offsets to retry topics, because
   // they are about to expire. `done` gets true if all were moved.
@@ -51,6 +51,7 @@ class StaleLeaseMover final : public RetentionHold {
   struct Round {
     std::vector<StaleLease> left;
     std::set<std::string> stuck_groups;
+    state::RowCursor next;  // where find_old() continues
   };
   using WhenMoved = std::move_only_function<void(Round)>;
   // Visits popped, unacknowledged messages until `visit` returns false. A message qualifies if:
@@ -61,14 +62,8 @@ class StaleLeaseMover final : public RetentionHold {
   template <class Visit>
   bool visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
                  Visit&& visit, state::RowCursor& next, WorkBudget& budget) const;
-  template <class Visit>
-  void visit_old(LogPosition limit, std::int64_t span, const std::set<std::string>& but_groups,
-                 Visit&& visit) const {
-    state::RowCursor first;
-    WorkBudget all = WorkBudget::unlimited();
-    visit_old(limit, span, but_groups, visit, first, all);
-  }
-  // Puts the next batch of messages to move into round.left. Returns false if there are none.
+  // Searches one slice, and puts the next batch of messages to move into round.left. Returns false
+  // if the search has ended without any.
   bool find_old(LogPosition limit, std::int64_t span, Round& round) const;
   bool find_before(const std::string& topic, const state::TopicStart& start, Round& round) const;
   void move_all(std::function<bool(Round&)> find, Round round,

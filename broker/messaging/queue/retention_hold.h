@@ -3,6 +3,7 @@
 // asks each service to copy the records that it still needs to the end of the log.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -10,6 +11,8 @@
 #include <string_view>
 
 #include "base/types.h"
+#include "base/work_budget.h"
+#include "state/queue_tree.h"
 
 namespace gantry::broker {
 
@@ -19,13 +22,23 @@ inline std::chrono::milliseconds pause_after(std::size_t bytes) {
   return std::chrono::milliseconds(bytes / 100'000);
 }
 
+// A search for the oldest record below `limit` that a service still needs.
+struct HoldSearch {
+  explicit HoldSearch(LogPosition before) : limit(before) {}
+  void add(LogPosition needed) { oldest = std::min(oldest.value_or(needed), needed); }
+
+  LogPosition limit;
+  std::optional<LogPosition> oldest;
+  state::RowCursor next;  // where the next slice begins
+};
+
 class RetentionHold {
  public:
   virtual ~RetentionHold() = default;
   // Describes the held records for operators, such as "open transactions".
   virtual std::string_view needs() const = 0;
-  // Returns the position of the oldest record below `limit` that this service still needs.
-  virtual std::optional<LogPosition> needed_before(LogPosition limit) const = 0;
+  // Does one slice of the search. Returns true after the last.
+  virtual bool find_needed(HoldSearch& search, WorkBudget& budget) const = 0;
   // Tries to release the records below `limit`, usually by copying them to the end of the log.
   // Calls `done` when finished, even if some are still needed.
   virtual void relocate(LogPosition limit, std::move_only_function<void()> done) = 0;

@@ -211,45 +211,53 @@ LogPosition Retention::relocation_limit(const RetentionHold& hold, LogPosition k
 
 void Retention::relocate_holds(std::size_t first, LogPosition keep, const Round& round) {
   const std::vector<RetentionHold*> all = holds();
-  for (std::size_t i = first; i < all.size(); ++i) {
-    const LogPosition limit = relocation_limit(*all[i], keep, round);
-    if (!all[i]->needed_before(limit)) continue;
-    return all[i]->relocate(
-        limit, lifetime_.guard([this, i, keep, round, end = context_.storage.log().end()] {
-          budget_.spend(context_.storage.log().end() - end);
-          relocate_holds(i + 1, keep, round);
-        }));
-  }
-  const LogPosition allowed = spare_needed(keep, round);
-  if (allowed <= context_.storage.log().begin()) return end_round();
-  if (!context_.storage.state().tier().is_enabled()) return trim(allowed);
-  const bool needs_space =
-      is_disk_nearly_full_ || is_over_local_bytes(context_.storage.log().begin());
-  tiering_.confirm_trim(allowed, needs_space, lifetime_.guard([this](LogPosition confirmed) {
-    confirmed > context_.storage.log().begin() ? trim(confirmed) : end_round();
-  }));
+  if (first >= all.size()) return spare_needed(keep, round);
+  RetentionHold* const hold = all[first];
+  const auto search = std::make_shared<HoldSearch>(relocation_limit(*hold, keep, round));
+  const auto find_any = [hold, search](WorkBudget& budget) {
+    return hold->find_needed(*search, budget) || search->oldest;
+  };
+  search_.start({find_any}, [=, this] {
+    if (!search->oldest) return relocate_holds(first + 1, keep, round);
+    hold->relocate(search->limit, lifetime_.guard([=, this, end = context_.storage.log().end()] {
+      budget_.spend(context_.storage.log().end() - end);
+      relocate_holds(first + 1, keep, round);
+    }));
+  });
 }
 
-LogPosition Retention::spare_needed(LogPosition keep, const Round& round) const {
-  const replog::Log& log = context_.storage.log();
-  LogPosition allowed = keep;
+void Retention::spare_needed(LogPosition keep, const Round& round) {
+  const auto allowed = std::make_shared<LogPosition>(keep);
+  std::vector<runtime::Slices::Step> steps;
   for (const RetentionHold* hold : holds()) {
-    const auto oldest = hold->needed_before(keep);
-    if (!oldest) continue;
-    if (round.reach == Reach::kOldest) {
-      kLog.warn("{} before {} are lost: the disk is full", hold->needs(), keep.v);
-      continue;
-    }
-    const std::int64_t files = (*oldest - log.begin()) / log.file_bytes();
-    allowed = std::min(allowed, log.begin() + files * log.file_bytes());
+    steps.emplace_back([=, this, search = HoldSearch(keep)](WorkBudget& budget) mutable {
+      if (!hold->find_needed(search, budget)) return false;
+      if (search.oldest && round.reach == Reach::kOldest) {
+        kLog.warn("{} before {} are lost: the disk is full", hold->needs(), keep.v);
+      } else if (search.oldest) {
+        const std::int64_t file_bytes = context_.storage.log().file_bytes();
+        *allowed = std::min(*allowed, *search.oldest - search.oldest->v % file_bytes);
+      }
+      return true;
+    });
   }
+  search_.start(std::move(steps), [=, this] { trim_allowed(*allowed, round); });
+}
+
+void Retention::trim_allowed(LogPosition allowed, const Round& round) {
+  const replog::Log& log = context_.storage.log();
   // Keep the files of the deduplication window local. A repeated send is compared with the original
   // record, and sends must not wait for the bucket.
   const storage::DedupEntry* const original = context_.storage.dedup().window().oldest();
   if (original != nullptr && round.reach != Reach::kOldest) {
     allowed = std::min(allowed, original->position - original->position.v % log.file_bytes());
   }
-  return allowed;
+  if (allowed <= log.begin()) return end_round();
+  if (!context_.storage.state().tier().is_enabled()) return trim(allowed);
+  const bool needs_space = is_disk_nearly_full_ || is_over_local_bytes(log.begin());
+  tiering_.confirm_trim(allowed, needs_space, lifetime_.guard([this](LogPosition confirmed) {
+    confirmed > context_.storage.log().begin() ? trim(confirmed) : end_round();
+  }));
 }
 
 void Retention::trim(LogPosition keep) {

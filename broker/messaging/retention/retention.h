@@ -27,6 +27,7 @@
 #include "broker/messaging/retention/relocation_budget.h"
 #include "broker/messaging/retention/retention_rules.h"
 #include "broker/messaging/tier/tiering.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -90,8 +91,9 @@ class Retention final : private LifecycleListener {
   // with the component at index `first`.
   void relocate_holds(std::size_t first, LogPosition keep, const Round& round);
   // Lowers the trim position `keep`, so that pending messages and the deduplication window stay in
-  // the log. If the disk is full, returns `keep` unchanged.
-  LogPosition spare_needed(LogPosition keep, const Round& round) const;
+  // the log, unless the disk is full. Then trims.
+  void spare_needed(LogPosition keep, const Round& round);
+  void trim_allowed(LogPosition allowed, const Round& round);
   void trim(LogPosition keep);
 
   // Caches the store time of a full log file's last message, to avoid reading the file again.
@@ -114,6 +116,7 @@ class Retention final : private LifecycleListener {
   // DELETE_EXPIRED_COMMITLOG arrived while running_ was set, and has yet to be carried out.
   bool asked_ = false;
   std::optional<LastMessage> last_message_;
+  runtime::Slices search_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> timer_, repeat_timer_;
   Lifetime lifetime_;
 };

@@ -26,12 +26,11 @@ void DelayDelivery::add_levels_up_to(std::int32_t level) {
   }
 }
 
-std::optional<LogPosition> DelayDelivery::needed_before(LogPosition limit) const {
-  std::optional<LogPosition> oldest;
+bool DelayDelivery::find_needed(HoldSearch& search, WorkBudget& /*budget*/) const {
   for (const auto& level : levels_) {
-    if (const auto needed = level->needed_before(oldest.value_or(limit))) oldest = needed;
+    if (const auto needed = level->needed_before(search.limit)) search.add(*needed);
   }
-  return oldest;
+  return true;
 }
 
 void DelayDelivery::relocate_from(std::size_t index, LogPosition limit,

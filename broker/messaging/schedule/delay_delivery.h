@@ -29,7 +29,7 @@ class DelayDelivery final : private storage::CommitObserver, public RetentionHol
   // Implements RetentionHold. Before a log file is deleted, its undelivered messages are rewritten
   // as timers at the end of the log.
   std::string_view needs() const override { return "delayed messages and retries"; }
-  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  bool find_needed(HoldSearch& search, WorkBudget& budget) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {
     relocate_from(0, limit, std::move(done));
   }

@@ -371,14 +371,16 @@ Result<std::vector<StoredTimer>> TimerDelivery::next_stored(QueueOffset& from, L
   return found;
 }
 
-std::optional<LogPosition> TimerDelivery::needed_before(LogPosition limit) const {
-  const auto next = next_stored(limit, 1);
+bool TimerDelivery::find_needed(HoldSearch& search, WorkBudget& /*budget*/) const {
+  const auto next = next_stored(search.limit, 1);
   if (!next) {
     kLog.error("no log files are deleted, because they may hold pending timer messages: {}",
                next.error().message);
-    return context_.storage.log().begin();
+    search.add(context_.storage.log().begin());
+  } else if (!next->empty()) {
+    search.add(next->front().timer.key.position);
   }
-  return next->empty() ? std::nullopt : std::optional(next->front().timer.key.position);
+  return true;
 }
 
 void TimerDelivery::relocate(LogPosition limit, std::move_only_function<void()> done) {

@@ -82,7 +82,7 @@ class TimerDelivery final : private LifecycleListener,
                                                std::size_t max, std::int64_t entries_max) const;
 
   std::string_view needs() const override { return "pending timer messages"; }
-  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  bool find_needed(HoldSearch& search, WorkBudget& budget) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override;
 
  private:

@@ -153,8 +153,8 @@ void TopicExpiry::move_leases(const state::TopicStart& start) {
     const state::LiteTable& lites = context_.storage.state().lites();
     if (lites.of(topic_) == nullptr && lites.of(state::LiteTable::kLightQueues) == nullptr)
       return commit(start);
-    lite_leases_.relocate_in(topic_, start.position, lifetime_.guard([this, start] {
-      lite_leases_.needs_before(topic_, start.position) ? visit_later() : commit(start);
+    lite_leases_.move_before(topic_, start.position, lifetime_.guard([this, start](bool is_clear) {
+      is_clear ? commit(start) : visit_later();
     }));
   }));
 }

@@ -15,14 +15,15 @@ Transactions::Transactions(MessagingContext& context, MessageAppender& appender,
       end_requests_(context, appender, ender_),
       checks_(context, appender, clients, scheduler, ender_) {}
 
-std::optional<LogPosition> Transactions::needed_before(LogPosition limit) const {
+bool Transactions::find_needed(HoldSearch& search, WorkBudget& /*budget*/) const {
   const auto& open = context_.storage.state().transactions().all();
-  for (auto it = open.begin(); it != open.end() && it->first < limit; ++it) {
+  for (auto it = open.begin(); it != open.end() && it->first < search.limit && !search.oldest;
+       ++it) {
     // Do not keep a log file for a half message accepted as lost. Trimming ends its transaction.
     if (context_.storage.log_repair().has_accepted_loss(it->first, it->first + 1)) continue;
-    if (ender_.find(it->first) != nullptr) return it->first;
+    if (ender_.find(it->first) != nullptr) search.add(it->first);
   }
-  return std::nullopt;
+  return true;
 }
 
 void Transactions::on_stopping() { leave_transactions(context_, appender_, ender_); }

@@ -34,7 +34,7 @@ class Transactions final : private LifecycleListener, public RetentionHold {
   void note_retry(LogPosition half) { ender_.note_retry(half); }
 
   std::string_view needs() const override { return "open transactions"; }
-  std::optional<LogPosition> needed_before(LogPosition limit) const override;
+  bool find_needed(HoldSearch& search, WorkBudget& budget) const override;
   void relocate(LogPosition limit, std::move_only_function<void()> done) override {
     checks_.relocate(limit, std::move(done));
   }

@@ -322,6 +322,29 @@ TEST_F(PopTest, AGroupWhoseMessagesCannotMoveHoldsUpNoOther) {
       << "its file has stayed";
 }
 
+TEST_F(PopTest, TheSearchBeforeATrimReachesLeasesBehindManyOtherGroups) {
+  start();
+  rig_.send("T", "kept");
+  constexpr int kGroups = 600;  // three slices
+  for (int i = 0; i < kGroups; ++i) {
+    ASSERT_THAT(popped({{"consumerGroup", fmt::format("A{}", i)}}), ElementsAre("kept"));
+  }
+  for (const char* group : {"Y", "Z"}) {
+    ASSERT_THAT(popped({{"consumerGroup", group}}), ElementsAre("kept"));
+  }
+  const Fields read_only = {{"topic", "%RETRY%Y_T"}, {"defaultTopic", "TBW102"},
+                            {"readQueueNums", "1"},  {"writeQueueNums", "1"},
+                            {"perm", "4"},           {"topicFilterType", "SINGLE_TAG"}};
+  ASSERT_EQ(rig_.call(RequestCode::kUpdateAndCreateTopic, read_only).code, 0);
+  for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
+  rig_.clock.move(100h);
+  EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  ASSERT_TRUE(rig_.eventually([&] { return committed("Z") == 1; }));
+  for (int i = 0; i < kGroups; ++i) ASSERT_EQ(committed(fmt::format("A{}", i)), 1) << i;
+  EXPECT_THAT(popped({{"consumerGroup", "Y"}, {"maxMsgNums", "1"}}), ElementsAre("kept"))
+      << "its file has stayed";
+}
+
 TEST_F(PopTest, NoLengthOfPropertiesKeepsALogFile) {
   rig_.config.mapped_file_size_commit_log = 128 << 10;
   start();
