@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/common/command_line.h"
 
+#include <fmt/core.h>
+
 #include <CLI/CLI.hpp>
+#include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <type_traits>
 #include <utility>
+
+#include "cli/common/text.h"
 
 namespace gantry::cli {
 namespace {
@@ -17,7 +23,40 @@ std::string unprotected(std::string argument) {
   return argument;
 }
 
+Result<std::chrono::milliseconds> read_duration(std::string_view text, const DurationRange& range) {
+  const char* const end = text.data() + text.size();
+  double number = 0;
+  const auto [rest, error] = std::from_chars(text.data(), end, number);
+  const std::string suffix(rest, end);
+  const auto unit = suffix.empty() ? range.bare_unit : parse_duration("1 " + suffix);
+  if (error != std::errc() || !std::isfinite(number) || !unit) {
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        fmt::format("expected a duration such as 500ms, 5s, 1m, 2h or 1d, not '{}'", text));
+  }
+  double ms = number * static_cast<double>(unit->count());
+  if (ms > 0) ms = std::max(1.0, std::round(ms));
+  const bool is_short = ms < static_cast<double>(range.min.count());
+  if (is_short || ms > static_cast<double>(range.max.count())) {
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        fmt::format("expected a duration of at {} {}, not '{}'", is_short ? "least" : "most",
+                    duration_argument(is_short ? range.min : range.max), text));
+  }
+  return std::chrono::milliseconds(static_cast<std::int64_t>(ms));
+}
+
 }  // namespace
+
+std::string duration_argument(std::chrono::milliseconds duration) {
+  const std::int64_t ms = duration.count();
+  if (ms == 0) return "0s";
+  for (const auto& [name, unit] :
+       {std::pair{"d", 86'400'000}, {"h", 3'600'000}, {"m", 60'000}, {"s", 1000}}) {
+    if (ms % unit == 0) return fmt::format("{}{}", ms / unit, name);
+  }
+  return fmt::format("{}ms", ms);
+}
 
 std::string protect_brackets(std::string argument) {
   if (argument.starts_with('[') && argument.ends_with(']')) argument.push_back('\0');
@@ -111,6 +150,24 @@ template Argument Command::add_option(const std::string&, std::vector<std::strin
                                       const std::string&);
 template Argument Command::add_option(const std::string&, std::vector<std::int64_t>&,
                                       const std::string&);
+
+Argument Command::add_duration(const std::string& names, std::chrono::milliseconds& value,
+                               const std::string& what, const DurationRange& range) {
+  CLI::Option* const option = app_->add_option(
+      names,
+      [&value, range](const CLI::results_t& texts) {
+        const auto duration = read_duration(unprotected(texts.front()), range);
+        if (duration) value = *duration;
+        return duration.has_value();
+      },
+      what);
+  option->type_name("DURATION")->check([range](const std::string& text) {
+    const auto duration = read_duration(unprotected(text), range);
+    return duration ? std::string() : duration.error().message;
+  });
+  if (value.count() > 0) option->default_str(duration_argument(value));
+  return Argument(*option);
+}
 
 void Command::add_flag(const std::string& names, bool& value, const std::string& what) {
   app_->add_flag(names, value, what);

@@ -3,6 +3,7 @@
 // because each of them takes many seconds to compile.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -40,6 +41,13 @@ class Argument {
   CLI::Option* option_;
 };
 
+// The values that a duration option accepts.
+struct DurationRange {
+  std::chrono::milliseconds min{0};
+  std::chrono::milliseconds max = std::chrono::days(36'500);      // a deadline cannot overflow
+  std::chrono::milliseconds bare_unit = std::chrono::seconds(1);  // of a number without a unit
+};
+
 // The tool itself, a family of commands or a command.
 class Command {
  public:
@@ -50,6 +58,17 @@ class Command {
   // double, or a vector of strings or int64.
   template <class Value>
   Argument add_option(const std::string& names, Value& value, const std::string& what);
+  // Takes "250ms", "5s", "1.5m", "2h", "1d" or a bare number. The help shows `value` as the
+  // default, unless it is zero.
+  Argument add_duration(const std::string& names, std::chrono::milliseconds& value,
+                        const std::string& what, const DurationRange& range = {});
+  // Stops a list, or a command that reads, after this many results. `older_names` are the other
+  // spellings of --limit, such as "-c,--count".
+  template <class Value>
+  Argument add_limit(Value& value, const std::string& what, const std::string& older_names = {}) {
+    return add_option(older_names.empty() ? "--limit" : "--limit," + older_names, value, what)
+        .type_name("N");
+  }
   void add_flag(const std::string& names, bool& value, const std::string& what);
   // Stays empty unless the flag is given, possibly as --flag=false.
   void add_flag(const std::string& names, std::optional<bool>& value, const std::string& what);
@@ -57,6 +76,9 @@ class Command {
  private:
   CLI::App* app_;
 };
+
+// "90s", "2m": as a duration option takes it.
+std::string duration_argument(std::chrono::milliseconds duration);
 
 // For each argument before it is parsed. The parser would split "[1,2]" into two values.
 std::string protect_brackets(std::string argument);
