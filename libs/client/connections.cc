@@ -10,6 +10,7 @@
 #include "errors/cause.h"
 #include "net/remoting_client.h"
 #include "protocol/codes.h"
+#include "protocol/version.h"
 
 namespace gantry::client {
 namespace {
@@ -22,6 +23,11 @@ bool names_a_queue(std::int32_t code) {
       kQueryConsumerOffset, kUpdateConsumerOffset, kSearchOffsetByTimestamp,
       kGetMaxOffset,        kGetMinOffset,         kGetEarliestMsgStoreTime};
   return std::ranges::count(kCodes, static_cast<protocol::RequestCode>(code)) > 0;
+}
+
+bool is_newer_than_release_4(std::int32_t code) {
+  constexpr std::int32_t kLastOfRelease4 = 328;
+  return code > kLastOfRelease4 || code == to_int(protocol::RequestCode::kGetTimerMetrics);
 }
 
 // The message starts with the address, so that callers can put "broker" or "NameServer" before it.
@@ -41,10 +47,36 @@ std::unexpected<Error> unreachable_at(const std::string& address, const Error& e
 Connections::Connections(Options options) : options_(std::move(options)) {}
 Connections::~Connections() = default;
 
-void Connections::close(const std::string& address) { clients_.erase(address); }
+void Connections::close(const std::string& address) {
+  clients_.erase(address);
+  versions_.erase(address);
+}
 
 Result<protocol::Command> Connections::call(const std::string& address, protocol::Command request,
                                             std::optional<std::chrono::milliseconds> timeout) {
+  const bool is_new = is_newer_than_release_4(request.code);
+  const auto is_old_peer = [&] {
+    return versions_.contains(address) && protocol::is_release_4(versions_.at(address));
+  };
+  if (!is_new || !is_old_peer()) {
+    auto answer = exchange(address, std::move(request), timeout.value_or(options_.call_timeout));
+    if (answer || !is_new || answer.error().code != ErrorCode::kTimeout ||
+        versions_.contains(address))
+      return answer;
+    // Every release answers this request.
+    constexpr std::chrono::milliseconds kProbeTimeout{1000};
+    auto probe = protocol::Command::request(to_int(protocol::RequestCode::kGetBrokerConfig));
+    if (!exchange(address, std::move(probe), std::min(kProbeTimeout, options_.call_timeout)) ||
+        !is_old_peer())
+      return answer;
+  }
+  return protocol::Command::response(to_int(protocol::ResponseCode::kRequestCodeNotSupported),
+                                     "RocketMQ 4 does not have this request");
+}
+
+Result<protocol::Command> Connections::exchange(const std::string& address,
+                                                protocol::Command request,
+                                                std::chrono::milliseconds timeout) {
   auto known = clients_.find(address);
   if (known == clients_.end()) {
     auto client =
@@ -53,12 +85,13 @@ Result<protocol::Command> Connections::call(const std::string& address, protocol
     known = clients_.emplace(address, std::move(*client)).first;
   }
   if (names_a_queue(request.code)) request.with("lo", "false");
-  auto answer = known->second->call(std::move(request), timeout.value_or(options_.call_timeout));
+  auto answer = known->second->call(std::move(request), timeout);
   if (!answer) {
     // The peer closed the connection or is silent: the next call starts afresh.
     clients_.erase(known);
     return unreachable_at(address, answer.error());
   }
+  versions_[address] = answer->version;
   return answer;
 }
 

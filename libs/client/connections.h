@@ -34,6 +34,7 @@ class Connections {
 
   // kUnavailable or kTimeout when the peer cannot be reached or stays silent; the message names the
   // address. A request is sent at most once: whoever knows that it may be repeated repeats it.
+  // A request that RocketMQ 4 lacks gets REQUEST_CODE_NOT_SUPPORTED there, instead of silence.
   Result<protocol::Command> call(const std::string& address, protocol::Command request,
                                  std::optional<std::chrono::milliseconds> timeout = {});
 
@@ -43,8 +44,12 @@ class Connections {
   const Options& options() const { return options_; }
 
  private:
+  Result<protocol::Command> exchange(const std::string& address, protocol::Command request,
+                                     std::chrono::milliseconds timeout);
+
   const Options options_;
   std::map<std::string, std::unique_ptr<net::BlockingClient>, std::less<>> clients_;
+  std::map<std::string, std::int32_t, std::less<>> versions_;  // of each peer's last response
 };
 
 }  // namespace gantry::client

@@ -13,6 +13,7 @@
 #include "protocol/name_server_headers.h"
 #include "protocol/register_broker.h"
 #include "protocol/route_data.h"
+#include "protocol/version.h"
 
 namespace gantry::broker {
 namespace {
@@ -205,7 +206,8 @@ void NamesrvRegistrar::send_changes() {
   for (auto& [address, namesrv] : namesrvs_) {
     if (all || !namesrv.registered) {
       send_registration(address);
-    } else if (one_by_one && namesrv.encoding == Namesrv::Encoding::kNone) {
+    } else if (one_by_one && !namesrv.is_release_4 &&
+               namesrv.encoding == Namesrv::Encoding::kNone) {
       for (const protocol::TopicConfig* topic : topics) send_topic(address, *topic);
     } else {
       namesrv.unsent.want(changed);
@@ -235,8 +237,8 @@ NamesrvRegistrar::Registration NamesrvRegistrar::next_registration(Namesrv& name
   // With more topics than this, only the changed topics are sent. Sending the whole table would
   // make the cost of creating a topic grow with the number of topics.
   constexpr std::size_t kFewTopics = 64;
-  const bool sends_changes =
-      namesrv.takes_parts && namesrv.unsent.has_only_changes() && table.size() > kFewTopics;
+  const bool sends_changes = namesrv.is_version_known && namesrv.takes_parts &&
+                             namesrv.unsent.has_only_changes() && table.size() > kFewTopics;
   if (!sends_changes && fit_into(table, RegistrationParts::kPartBytes)) {
     namesrv.unsent.note_all_told(table.data_version());
     return registration({table.all().begin(), table.all().end()}, table.data_version(), true);
@@ -333,6 +335,9 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || namesrv.probes_left > 0 || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
+  if (!namesrv.is_version_known && broker_id() == 0 &&
+      !fit_into(context_.storage.state().topics(), RegistrationParts::kPartBytes))
+    return ask_version(address);
   // Remember the follower id, to unregister it if this broker is elected. Do so before sending,
   // because the registration can succeed even if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
@@ -343,6 +348,24 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   namesrv.encoding = Namesrv::Encoding::kCurrent;
   if (next.needs_all_topics) return copy_topics(address, sent, std::move(next));
   encode_and_send(address, sent, std::move(next));
+}
+
+void NamesrvRegistrar::ask_version(const std::string& address) {
+  client_.call(address,
+               protocol::Command::request(to_int(protocol::RequestCode::kGetBrokerClusterInfo)),
+               std::chrono::milliseconds(context_.config.register_broker_timeout_ms),
+               lifetime_.guard([this, address](const Result<protocol::Command>& reply) {
+                 if (!reply) return on_registered(address, {}, reply);
+                 if (const auto found = namesrvs_.find(address); found != namesrvs_.end())
+                   found->second.learn_version(reply->version);
+                 on_request_done(address);
+               }));
+}
+
+void NamesrvRegistrar::Namesrv::learn_version(std::int32_t version) {
+  is_version_known = true;
+  is_release_4 = protocol::is_release_4(version);
+  if (is_release_4) takes_parts = false;
 }
 
 // A topic that changes between two slices gives the table a new version, which is sent next.
@@ -422,6 +445,7 @@ void NamesrvRegistrar::on_registered(const std::string& address, const Sent& sen
   // The NameServer may have been removed from namesrvAddr while the request was in flight.
   if (found == namesrvs_.end()) return;
   Namesrv& namesrv = found->second;
+  if (reply) namesrv.learn_version(reply->version);
   if (sent.is_part && reply &&
       reply->code == to_int(protocol::ResponseCode::kRequestCodeNotSupported)) {
     kLog.info("{} does not support multi-part registration; sending all topics at once if they fit",
@@ -496,6 +520,7 @@ void NamesrvRegistrar::on_lost(const std::string& address) {
   found->second.registered = false;
   outdate_encodings();
   found->second.takes_parts = true;
+  found->second.is_version_known = false;
   found->second.unsent.forget();
   if (found->second.is_name_taken) found->second.probes_left = kRivalProbes;
 }

@@ -111,8 +111,9 @@ class NamesrvRegistrar final : private LifecycleListener,
     Encoding encoding = Encoding::kNone;
     RegistrationParts unsent;
     // Whether the NameServer accepts topics split over several kRegisterPart requests. Assumed
-    // until it rejects one.
+    // until it rejects one, or turns out to be RocketMQ 4, which would never answer.
     bool takes_parts = true;
+    bool is_version_known = false, is_release_4 = false;
     // For a NameServer that takes no parts: the job that copies the topics, and the size of the
     // table when it last did not fit into one request.
     std::unique_ptr<runtime::Slices> copying;
@@ -120,6 +121,8 @@ class NamesrvRegistrar final : private LifecycleListener,
     // The brokerId that this member registered as a follower. Needed to remove that registration
     // when it becomes the leader.
     std::optional<std::int64_t> follower;
+
+    void learn_version(std::int32_t version);
   };
   struct Sent {
     std::int64_t broker_id;
@@ -152,6 +155,7 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Registers all topics at this NameServer, after any registration in flight has completed.
   void send_registration(const std::string& address);
   void send_unsent(const std::string& address);
+  void ask_version(const std::string& address);
   void copy_topics(const std::string& address, const Sent& sent, Registration empty);
   void encode_and_send(const std::string& address, const Sent& sent, Registration next);
   void on_encoded(const std::string& address, const Sent& sent, protocol::Command request);

@@ -328,6 +328,21 @@ TEST_F(ManyTopicsRegistrar, ANameServerThatTakesNoPartsGetsAllAtOnce) {
   EXPECT_EQ(parts().size(), 1U);
 }
 
+TEST_F(ManyTopicsRegistrar, ANameServerOfRelease4GetsNoRequestThatItWouldNeverAnswer) {
+  Command old = success();
+  old.version = 407;
+  names.on(RequestCode::kGetBrokerClusterInfo, old);
+  names.on(RequestCode::kRegisterBroker, old);
+  names.on(RequestCode::kRegisterPart, [](const Command&) { return std::optional<Command>(); });
+  rig.config.enable_single_topic_register = true;
+  start_with_many();
+  ASSERT_TRUE(registered(names, name(kTopics - 1)));
+  rig.create_topic("New");
+  ASSERT_TRUE(registered(names, "New"));
+  EXPECT_TRUE(parts().empty());
+  EXPECT_TRUE(single_topics().empty());
+}
+
 // The table is copied in slices, so these changes fall before, into and after a copy.
 TEST_F(ManyTopicsRegistrar, NoRegistrationOmitsATopicWhileOthersChange) {
   names.on(RequestCode::kRegisterPart,

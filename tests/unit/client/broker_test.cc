@@ -33,6 +33,21 @@ class BrokerTest : public testing::Test {
   Broker broker_{connections_, server_.address()};
 };
 
+TEST_F(BrokerTest, Release4IsNotAskedWhatItWouldNeverAnswer) {
+  Command old = test::success();
+  old.version = 393;
+  server_.on(RequestCode::kGetBrokerConfig, old);
+  server_.on(RequestCode::kGetAllMessageRequestMode,
+             [](const Command&) { return std::optional<Command>(); });
+  for (int i = 0; i < 2; ++i) {
+    const auto modes =
+        broker_.ask(Command::request(to_int(RequestCode::kGetAllMessageRequestMode)));
+    ASSERT_FALSE(modes);
+    EXPECT_EQ(modes.error().code, ErrorCode::kUnsupported);
+  }
+  only_request(RequestCode::kGetAllMessageRequestMode);
+}
+
 TEST_F(BrokerTest, UpdateTopicSendsAllFields) {
   server_.on(RequestCode::kUpdateAndCreateTopic, test::success());
   protocol::TopicConfig config;
