@@ -12,6 +12,7 @@ void describe(F& f, T& t) {
   f("gantryAcknowledged", t.acknowledged);
   f("gantryLag", t.unconsumed);
   f("gantryLagEstimated", t.is_estimate);
+  f("gantryReaders", t.readers);
   f("lastTimestamp", t.last_timestamp_ms);
   f("pullOffset", t.pull_offset);
 }

@@ -26,6 +26,8 @@ struct OffsetWrapper {
   // Gantry only, on request: the consumer lag, which takes the group's filter into account.
   std::optional<std::int64_t> unconsumed{};
   std::optional<bool> is_estimate{};
+  // Gantry only, on request: the group's connected consumers that have asked for this queue.
+  std::optional<std::int32_t> readers{};
 
   // As Apache RocketMQ's tools show it.
   std::int64_t offset_difference() const {

@@ -199,14 +199,16 @@ struct UnregisterClientHeader {  // 35
 struct ConsumeStatsHeader {  // 208
   std::string_view group;
   std::string_view topic;
-  std::string_view topics;  // several, with ';' between them
-  bool with_lag = false;    // Gantry only
+  std::string_view topics;    // several, with ';' between them
+  bool with_lag = false;      // Gantry only
+  bool with_readers = false;  // Gantry only
 
   static void fields(auto& f, auto& t) {
     f.may("consumerGroup", t.group);
     f.may("topic", t.topic);
     f.may("topicList", t.topics);
     f.may("gantryLag", t.with_lag);
+    f.flag("gantryReaders", t.with_readers);
   }
 };
 

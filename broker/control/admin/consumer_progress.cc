@@ -4,6 +4,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "broker/common/stats.h"
@@ -105,6 +107,22 @@ void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& grou
       entry->second.unconsumed = lag.messages();
       if (lag.is_estimate) entry->second.is_estimate = true;
     }
+  }
+}
+
+void add_readers(const HandlerContext& context, const std::string& group,
+                 protocol::ConsumeStats& stats) {
+  std::vector<PlaceKey> places;
+  context.messaging.pulls.places().list(group, places);
+  context.messaging.pops.places().list(group, places);
+  // A negative queue id stands for all queues of the topic.
+  using Consumers = std::set<std::pair<SessionId, std::uint64_t>>;
+  std::map<std::pair<std::string_view, std::int32_t>, Consumers> readers;
+  for (const PlaceKey& place : places)
+    readers[{place.topic, std::max(place.queue_id, -1)}].emplace(place.session, place.client);
+  for (auto& [queue, entry] : stats.offset_table) {
+    entry.readers = static_cast<std::int32_t>(readers[{queue.topic, queue.queue_id}].size() +
+                                              readers[{queue.topic, -1}].size());
   }
 }
 

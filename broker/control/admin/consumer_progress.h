@@ -28,6 +28,10 @@ protocol::ConsumeStats progress(HandlerContext& context, LogLookup& lookup,
 // Adds the group's consumer lag in `topics` to `stats`, in fields that RocketMQ does not have.
 void add_lag(HandlerContext& context, LogLookup& lookup, const std::string& group,
              const std::vector<std::string>& topics, protocol::ConsumeStats& stats);
+// Adds to each queue in `stats` how many consumers have pulled or popped from it, and are still
+// connected.
+void add_readers(const HandlerContext& context, const std::string& group,
+                 protocol::ConsumeStats& stats);
 // Returns the progress of every group. If `ordered` is set, only ordered topics are included.
 protocol::ConsumeStatsList progress_of_all(HandlerContext& context, LogLookup& lookup,
                                            bool ordered);

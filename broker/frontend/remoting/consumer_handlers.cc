@@ -90,9 +90,11 @@ void on_consume_stats(RemotingContext& context, Exchange& exchange,
     topics.erase(std::ranges::unique(topics).begin(), topics.end());
   }
   answer_from_log(context, exchange,
-                  [&context, group, topics, with_lag = header.with_lag](LogLookup& lookup) {
+                  [&context, group, topics, with_lag = header.with_lag,
+                   with_readers = header.with_readers](LogLookup& lookup) {
                     protocol::ConsumeStats stats = progress(context, lookup, group, topics);
                     if (with_lag) add_lag(context, lookup, group, topics, stats);
+                    if (with_readers) add_readers(context, group, stats);
                     return body_response(stats.to_json());
                   });
 }

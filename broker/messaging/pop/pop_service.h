@@ -59,6 +59,7 @@ class PopService final : private LifecycleListener, private storage::CommitObser
   std::size_t held(std::string_view group, std::string_view topic, std::int32_t queue_id) {
     return polls_.index().count(group, topic, queue_id);
   }
+  const ConsumerPlaces<PopPlace>& places() const { return polls_.places(); }
 
   // The deliveries to acknowledge in one queue. A delivery is ignored if its message has since been
   // acknowledged or delivered again.

@@ -11,6 +11,7 @@
 #include <memory>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "base/string_hash.h"
 #include "broker/common/recent_table.h"
@@ -149,6 +150,13 @@ class ConsumerPlaces {
       if (place.is_listed) listed_.erase(place.slot);
       place.owner = nullptr;
       on_busy(place);
+    }
+  }
+
+  // Appends the keys of the group's places, idle or not. They are valid until the next request.
+  void list(std::string_view group, std::vector<PlaceKey>& keys) const {
+    for (const auto& [slot, place] : listed_) {
+      if (place->request.group == group) keys.push_back(place->key());
     }
   }
 

@@ -47,6 +47,7 @@ class LongPolls {
     });
   }
 
+  const ConsumerPlaces<Place>& places() const { return places_; }
   Index& index() { return index_; }
   const Index& index() const { return index_; }
 

@@ -32,6 +32,7 @@ class PullService final : private LifecycleListener, private storage::CommitObse
   // a receiver if it has none, and calls pull().
   HeldPull begin_pull(const PlaceKey& key);
   std::expected<void, PullRefusal> pull(HeldPull pull);
+  const ConsumerPlaces<PullPlace>& places() const { return polls_.places(); }
   std::size_t held() const { return polls_.index().size(); }
   // Answers long polls with GO_AWAY, which makes clients reconnect at once. Skips clients that do
   // not support it. Closing the connection instead would stall Apache's client for 1 to 30 s.
