@@ -106,13 +106,18 @@ gantry_library(NAME cli
     doctor/doctor_rules.cc
     doctor/doctor_survey.cc
     doctor/site_rules.cc
+    migrate/arrivals.cc
     migrate/copy_metadata.cc
     migrate/copy_users.cc
     migrate/holdings.cc
+    migrate/ignored_names.cc
     migrate/migrate_commands.cc
     migrate/migration.cc
+    migrate/migration_status.cc
+    migrate/old_queues.cc
     migrate/ordered_topics.cc
     migrate/switch_writes.cc
+    migrate/target_settings.cc
     mirror/mirror.cc
     mirror/mirror_command.cc
     mirror/mirror_queue.cc

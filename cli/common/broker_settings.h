@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/broker.h"
+#include "client/joining.h"
 #include "config/source.h"
 
 namespace gantry::cli {
@@ -31,7 +32,7 @@ struct BrokerSettings {
     return std::ranges::find(entries, key, &config::Entry::key) != entries.end();
   }
   bool is_gantry() const { return has("raftListenPort"); }
-  bool is_on(std::string_view key) const { return value(key) == "true"; }
+  bool is_on(std::string_view key) const { return client::is_true(value(key)); }
 
   std::vector<config::Entry> entries;
 };

@@ -4,21 +4,14 @@
 #include <set>
 
 #include "cli/common/text.h"
+#include "cli/migrate/old_queues.h"
 #include "cli/migrate/steps.h"
+#include "cli/migrate/target_settings.h"
 #include "client/joining.h"
+#include "state/name_rules.h"
 
 namespace gantry::cli {
 namespace {
-
-client::Settings missing_settings(const BrokerSettings& source, const BrokerSettings& target) {
-  client::Settings of_source, of_target;
-  for (const config::Entry& entry : source.entries) of_source[entry.key] = entry.value;
-  for (const config::Entry& entry : target.entries) of_target[entry.key] = entry.value;
-  client::Settings missing = client::missing_settings(of_source, of_target);
-  if (source.is_on("traceTopicEnable") && !target.is_on("traceTopicEnable"))
-    missing["traceTopicEnable"] = "true";
-  return missing;
-}
 
 Result<void> check_target_settings(const Migration& migration) {
   for (const MigrationSet& target : migration.targets) {
@@ -29,8 +22,9 @@ Result<void> check_target_settings(const Migration& migration) {
     }
     for (const MigrationSet& source : migration.sources) {
       if (migration.options.is_back) break;  // the clients have used these targets before
-      for (const auto& [key, value] : missing_settings(source.settings, target.settings)) {
-        if (!migration.options.ignores(key)) needed.insert(fmt::format("{}={}", key, value));
+      for (const auto& [key, value] : settings_to_match(source.settings, target.settings)) {
+        if (!migration.ignores(Subject::kSetting, key))
+          needed.insert(fmt::format("{}={}", key, value));
       }
     }
     if (needed.empty()) continue;
@@ -42,7 +36,8 @@ Result<void> check_target_settings(const Migration& migration) {
 }
 
 // The targets together get as many queues as the sources, so that every consumer keeps one.
-protocol::TopicConfig read_only_copy(const Migration& migration, protocol::TopicConfig topic) {
+protocol::TopicConfig read_only_copy(const Migration& migration, protocol::TopicConfig topic,
+                                     const SlowTopics& slow) {
   std::int32_t total = 0, most = 1;
   for (const MigrationSet& source : migration.sources) {
     const auto found = source.topics.find(topic.topic_name);
@@ -51,6 +46,8 @@ protocol::TopicConfig read_only_copy(const Migration& migration, protocol::Topic
     most = std::max(most, found->second.write_queue_nums);
     topic.perm |= found->second.perm;
   }
+  if (const auto found = slow.find(topic.topic_name); found != slow.end())
+    total = queues_beside_old_ones(total, found->second);
   const auto sets = static_cast<std::int32_t>(migration.targets.size());
   // In a priority topic, the queues are the priorities.
   const std::int32_t share = topic.message_type() == "PRIORITY" ? 0 : (total + sets - 1) / sets;
@@ -60,6 +57,11 @@ protocol::TopicConfig read_only_copy(const Migration& migration, protocol::Topic
 }
 
 Result<void> check_topic_can_move(const Migration& migration, const protocol::TopicConfig& topic) {
+  if (const auto valid = state::validate_topic_name(topic.topic_name); !valid) {
+    return migration_refused(fmt::format("topic {}: {}; leave it with {}", topic.topic_name,
+                                         valid.error().message,
+                                         ignore_option(Subject::kTopic, topic.topic_name)));
+  }
   const auto route = (*migration.context.name_server())->route(topic.topic_name);
   if (!route && route.error().code != ErrorCode::kNotFound) return std::unexpected(route.error());
   const char* reason = topic.has_lites() ? "it has lite topics" : nullptr;
@@ -70,31 +72,59 @@ Result<void> check_topic_can_move(const Migration& migration, const protocol::To
     reason = "the NameServer's ORDER_TOPIC_CONFIG names its brokers";
   if (reason == nullptr) return {};
   return migration_refused(
-      fmt::format("topic {0} cannot move while it is in use, because {1}; "
-                  "take over its store instead, or leave it with --ignore {0}",
-                  topic.topic_name, reason));
+      fmt::format("topic {} cannot move while it is in use, because {}; "
+                  "take over its store instead, or leave it with {}",
+                  topic.topic_name, reason, ignore_option(Subject::kTopic, topic.topic_name)));
 }
 
-Result<void> copy_topic(const Migration& migration, const protocol::TopicConfig& topic,
-                        MigrationSet& target) {
+// The configuration that the target should get, or nullopt if it needs no change.
+std::optional<protocol::TopicConfig> planned_copy(const Migration& migration,
+                                                  const protocol::TopicConfig& topic,
+                                                  const MigrationSet& target,
+                                                  const SlowTopics& slow) {
   const std::string& name = topic.topic_name;
-  const auto has_it = [&](const MigrationSet& set) { return set.topics.contains(name); };
+  if (migration.ignores(Subject::kTopic, name)) return std::nullopt;
+  const protocol::TopicConfig* const earlier = target.find_topic(name);
   // Going back restores the former layout, in which not every broker has every topic.
-  if (migration.options.ignores(name) ||
-      (migration.options.is_back && std::ranges::any_of(migration.targets, has_it)))
-    return {};
-  protocol::TopicConfig copy = read_only_copy(migration, topic);
-  const bool is_new = !has_it(target);
-  if (!is_new) {
-    // An earlier copy follows its source until the switch.
-    const protocol::TopicConfig& earlier = target.topics.at(name);
-    if (!is_writable(topic) || is_writable(earlier) || is_held(earlier)) return {};
-    copy.read_queue_nums = copy.write_queue_nums =
-        std::max(copy.read_queue_nums, earlier.read_queue_nums);
-    copy.attributes.insert(earlier.attributes.begin(), earlier.attributes.end());
-    if (copy == earlier) return {};
+  const auto has_it = [&](const MigrationSet& set) { return set.topics.contains(name); };
+  if (migration.options.is_back && std::ranges::any_of(migration.targets, has_it)) {
+    if (earlier == nullptr || !is_closed(*earlier) || !is_writable(topic) || !is_readable(topic))
+      return std::nullopt;
+    protocol::TopicConfig reopened = *earlier;
+    reopened.perm = protocol::kPermRead;
+    return reopened;
   }
-  GANTRY_TRY(check_topic_can_move(migration, topic));
+  protocol::TopicConfig copy = read_only_copy(migration, topic, slow);
+  if (earlier == nullptr) return copy;
+  // An earlier copy follows its source until the switch.
+  if (!is_writable(topic) || is_writable(*earlier) || is_held(*earlier)) return std::nullopt;
+  copy.read_queue_nums = copy.write_queue_nums =
+      std::max(copy.read_queue_nums, earlier->read_queue_nums);
+  copy.attributes.insert(earlier->attributes.begin(), earlier->attributes.end());
+  return copy == *earlier ? std::nullopt : std::optional(copy);
+}
+
+// RocketMQ 4 stores a group of any name.
+Result<void> check_group_names(const Migration& migration) {
+  std::set<std::string> reasons, options;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [name, group] : source.groups.groups) {
+      const auto valid = state::validate_group_name(name);
+      if (valid || migration.ignores(Subject::kGroup, name)) continue;
+      reasons.insert(fmt::format("{} ({})", name, valid.error().message));
+      options.insert(ignore_option(Subject::kGroup, name));
+    }
+  }
+  if (reasons.empty()) return {};
+  return migration_refused(
+      fmt::format("Gantry cannot store these groups: {}. Rename them, or leave them with {}",
+                  fmt::join(reasons, ", "), fmt::join(options, " ")));
+}
+
+Result<void> copy_topic(const Migration& migration, const protocol::TopicConfig& copy,
+                        MigrationSet& target) {
+  const std::string& name = copy.topic_name;
+  const bool is_new = !target.topics.contains(name);
   std::vector<std::string> attributes;
   for (const auto& [key, value] : copy.attributes) {
     if (target.is_gantry || key == "message.type")
@@ -111,10 +141,11 @@ Result<void> copy_topic(const Migration& migration, const protocol::TopicConfig&
 }
 
 Result<void> join_topics(const Migration& migration, const MigrationSet& source,
-                         MigrationSet& target) {
+                         MigrationSet& target, const SlowTopics& slow) {
   client::Connections& connections = migration.context.connections();
   for (const auto& [name, topic] : source.topics) {
-    GANTRY_TRY(copy_topic(migration, topic, target));
+    if (const auto copy = planned_copy(migration, topic, target, slow))
+      GANTRY_TRY(copy_topic(migration, *copy, target));
     if (!target.topics.contains(name)) continue;
     GANTRY_TRY(client::copy_reading_rules(connections, source, target, name));
     GANTRY_TRY(client::store_start_offsets(connections, target, name,
@@ -126,7 +157,7 @@ Result<void> join_topics(const Migration& migration, const MigrationSet& source,
 
 }  // namespace
 
-Result<void> copy_metadata(Migration& migration) {
+Result<void> check_copy(const Migration& migration) {
   if (migration.targets.empty()) {
     return migration_refused(migration.options.is_back
                                  ? "the cluster has no RocketMQ broker to go back to"
@@ -134,10 +165,33 @@ Result<void> copy_metadata(Migration& migration) {
                                    "NameServers, this brokerClusterName and a new brokerName");
   }
   GANTRY_TRY(check_target_settings(migration));
+  GANTRY_TRY(check_group_names(migration));
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [name, topic] : source.topics) {
+      const auto needs_copy = [&](const MigrationSet& target) {
+        return planned_copy(migration, topic, target, {}).has_value();
+      };
+      if (std::ranges::any_of(migration.targets, needs_copy))
+        GANTRY_TRY(check_topic_can_move(migration, topic));
+    }
+  }
+  return {};
+}
+
+Result<void> copy_metadata(Migration& migration) {
+  const auto slow = find_slow_topics(migration);
+  if (!slow) return std::unexpected(slow.error());
   GANTRY_TRY(copy_users(migration));
   client::Connections& connections = migration.context.connections();
-  for (MigrationSet& source : migration.sources)
+  for (MigrationSet& source : migration.sources) {
     GANTRY_TRY(client::read_modes(connections, source));
+    // Any other ignored group is copied, so that it misses nothing if it comes back.
+    const auto is_refused = [](const auto& group) {
+      return !state::validate_group_name(group.first);
+    };
+    std::erase_if(source.groups.groups, is_refused);
+    std::erase_if(source.groups.forbidden, is_refused);
+  }
   for (MigrationSet& target : migration.targets) {
     GANTRY_TRY(client::read_modes(connections, target));
     for (const MigrationSet& source : migration.sources) {
@@ -147,7 +201,7 @@ Result<void> copy_metadata(Migration& migration) {
         migration.say(fmt::format("{}: created group {}", target.name, group));
     }
     for (const MigrationSet& source : migration.sources)
-      GANTRY_TRY(join_topics(migration, source, target));
+      GANTRY_TRY(join_topics(migration, source, target, *slow));
   }
   return {};
 }

@@ -48,7 +48,7 @@ Result<MigratedUsers> read_users(const Migration& migration, const MigrationSet&
   const auto users = broker.users();
   if (!users) return std::unexpected(users.error());
   for (const protocol::UserInfo& listed : *users) {
-    if (migration.options.ignores(listed.username)) continue;
+    if (migration.ignores(Subject::kUser, listed.username)) continue;
     auto user = broker.user(listed.username);
     if (!user) return std::unexpected(user.error());
     all["User:" + listed.username].info = *std::move(user);
@@ -100,12 +100,19 @@ std::vector<std::string> user_differences(const MigratedUsers& wanted,
   return differences;
 }
 
-Result<void> create_users(const Migration& migration, const MigratedUsers& wanted,
-                          const MigrationSet& target) {
+Result<MigratedUsers> read_agreeing_users(const Migration& migration, const MigratedUsers& wanted,
+                                          const MigrationSet& target) {
   auto existing = read_users(migration, target);
-  if (!existing) return std::unexpected(existing.error());
+  if (!existing) return existing;
   const auto differences = user_differences(wanted, *existing, may_create_users(migration, target));
   if (!differences.empty()) return users_differ(target, differences);
+  return existing;
+}
+
+Result<void> create_users(const Migration& migration, const MigratedUsers& wanted,
+                          const MigrationSet& target) {
+  auto existing = read_agreeing_users(migration, wanted, target);
+  if (!existing) return std::unexpected(existing.error());
   client::Broker broker = migration.broker(target);
   for (const auto& [subject, user] : wanted) {
     const bool is_new = !existing->contains(subject);
@@ -147,6 +154,19 @@ Result<void> import_acl_file(const Migration& migration) {
 
 }  // namespace
 
+Result<client::Names> user_names(const Migration& migration) {
+  client::Names names;
+  for (const auto* side : {&migration.sources, &migration.targets}) {
+    for (const MigrationSet& set : *side) {
+      if (!stores_users(set)) continue;
+      const auto users = migration.broker(set).users();
+      if (!users) return std::unexpected(users.error());
+      for (const protocol::UserInfo& user : *users) names.insert(user.username);
+    }
+  }
+  return names;
+}
+
 Result<void> copy_users(Migration& migration) {
   GANTRY_TRY(import_acl_file(migration));
   MigratedUsers wanted;
@@ -158,6 +178,9 @@ Result<void> copy_users(Migration& migration) {
     if (!differences.empty()) return users_differ(source, differences);
   }
   if (wanted.empty()) return {};
+  for (const MigrationSet& target : migration.targets) {
+    if (stores_users(target)) GANTRY_TRY(read_agreeing_users(migration, wanted, target));
+  }
   for (const MigrationSet& target : migration.targets) {
     if (stores_users(target)) GANTRY_TRY(create_users(migration, wanted, target));
   }

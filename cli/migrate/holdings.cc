@@ -5,18 +5,18 @@
 
 #include <cstdlib>
 #include <set>
-#include <tuple>
 
 #include "client/messages_left.h"
+#include "client/pop_records.h"
 #include "protocol/group_topics.h"
-#include "protocol/pop_checkpoint.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 
 namespace gantry::cli {
 namespace {
 
-constexpr std::string_view kReviveTopicPrefix = "rmq_sys_REVIVE_LOG_";
+using client::kReviveTopicPrefix;
+using HoldingKind = Holding::Kind;
 
 // The messages of a queue from `offset` on.
 Result<std::int64_t> count_from(client::Broker& broker, std::string_view topic, std::int32_t id,
@@ -27,58 +27,29 @@ Result<std::int64_t> count_from(client::Broker& broker, std::string_view topic, 
   return std::max<std::int64_t>(0, *end - std::max(*first, offset));
 }
 
+std::int64_t delay_levels(const MigrationSet& set) {
+  return 1 + std::ranges::count(set.settings.value("messageDelayLevel"), ' ');
+}
+
 Result<void> add_delay_levels(client::Broker& broker, const MigrationSet& set, Holdings& holdings) {
   auto delivered = broker.delay_offsets();
   if (!delivered) return std::unexpected(delivered.error());
-  const auto levels = 1 + std::ranges::count(set.settings.value("messageDelayLevel"), ' ');
-  for (std::int32_t level = 1; level <= levels; ++level) {
+  for (std::int32_t level = 1; level <= delay_levels(set); ++level) {
     const auto count = count_from(broker, state::kScheduleTopic, level - 1, (*delivered)[level]);
     if (!count) return std::unexpected(count.error());
-    holdings.add({"delayed", *count, fmt::format("level {}", level)});
+    holdings.add({HoldingKind::kDelayed, *count, fmt::format("level {}", level)});
   }
   return {};
 }
 
-// RocketMQ stores each POP and each ack as a timer. This matches those among the newest timers.
-Result<void> add_unacknowledged(client::Broker& broker, std::int64_t now_ms, Holdings& holdings) {
-  constexpr std::int64_t kTimersMax = 20'000;
-  const protocol::MessageQueue queue{std::string(state::kTimerTopic), {}, 0};
-  const auto end = broker.max_offset(queue);
-  if (!end) return std::unexpected(end.error());
-  // By topic and group: the queue, the time of the POP and the offset.
-  std::map<std::pair<std::string, std::string>,
-           std::set<std::tuple<std::int32_t, std::int64_t, std::int64_t>>>
-      open;
-  const auto read = [&](const client::Message& message) {
-    if (message.tag() == "ck") {
-      const auto pop = protocol::PopCheckpoint::from_json(message.body);
-      if (!pop || pop->of.popped_ms + pop->invisible_ms < now_ms) return;
-      for (std::int32_t i = 0; i < std::min(pop->count, 32); ++i) {
-        if ((pop->bits >> i & 1) != 0) continue;
-        const std::int32_t distance =
-            i < std::ssize(pop->distances) ? pop->distances.begin()[i] : i;
-        open[{pop->of.topic, pop->of.consumer_group}].emplace(pop->of.queue_id, pop->of.popped_ms,
-                                                              pop->of.start_offset + distance);
-      }
-    } else if (auto ack = protocol::PopAck::from_json(message.body)) {
-      if (message.tag() == "ack") ack->offsets.push_back(ack->offset);
-      for (const std::int64_t offset : ack->offsets) {
-        open[{ack->of.topic, ack->of.consumer_group}].erase(
-            {ack->of.queue_id, ack->of.popped_ms, offset});
-      }
-    }
-  };
-  for (std::int64_t at = std::max<std::int64_t>(0, *end - kTimersMax); at < *end;) {
-    const auto pulled = broker.pull(queue, at, 32);
-    if (!pulled) return std::unexpected(pulled.error());
-    for (const client::Message& message : pulled->messages) {
-      if (message.property(protocol::property::kRealTopic).starts_with(kReviveTopicPrefix))
-        read(message);
-    }
-    at = std::max(at + 1, pulled->answer.next_offset);
-  }
-  for (const auto& [key, messages] : open)
-    holdings.add({"unacknowledged", std::ssize(messages), key.first, key.second});
+Result<void> add_unacknowledged(const client::Broker& broker, std::int64_t now_ms,
+                                Holdings& holdings) {
+  client::PopRecords records(client::PopRecords::Depth::kNewest);
+  GANTRY_TRY(records.update(broker, now_ms, now_ms));
+  std::map<std::pair<std::string, std::string>, std::int64_t> counts;
+  for (const auto& [lease, end_ms] : records.leases()) ++counts[{lease.topic, lease.group}];
+  for (const auto& [key, count] : counts)
+    holdings.add({HoldingKind::kUnacknowledged, count, key.first, key.second});
   return {};
 }
 
@@ -113,10 +84,10 @@ Result<void> add_timers_and_pops(const Migration& migration, const MigrationSet&
       if (topic.starts_with(kReviveTopicPrefix)) {
         pop_records += timers.count;
       } else {
-        holdings.add({"timers", timers.count, topic});
+        holdings.add({HoldingKind::kTimers, timers.count, topic});
       }
     }
-    holdings.add({"timers", in_wheel});
+    holdings.add({HoldingKind::kTimers, in_wheel});
   }
   if (set.is_gantry) return {};  // its lag includes unacknowledged messages
   if (pop_records > 0) {
@@ -129,15 +100,127 @@ Result<void> add_timers_and_pops(const Migration& migration, const MigrationSet&
     if (!count) return std::unexpected(count.error());
     pop_records += *count;
   }
-  holdings.add({"pop-records", pop_records});
+  holdings.add({HoldingKind::kPopRecords, pop_records});
+  return {};
+}
+
+Holding::Obstacle obstacle_of(const MigrationSet& set, const std::string& topic,
+                              const std::string& group) {
+  using enum Holding::Obstacle;
+  if (group.empty() || protocol::is_dlq_topic(topic)) return kNone;
+  const std::string_view origin = protocol::popped_topic(group, topic);
+  const protocol::TopicConfig* const config = set.find_topic(origin);
+  if (config != nullptr && !is_readable(*config)) return kUnreadable;
+  const auto online = set.online.find(group);
+  if (online == set.online.end()) return kOffline;
+  const auto& subscribed = online->second.subscription_table;
+  const bool has_left = config != nullptr && !subscribed.empty() && !subscribed.contains(origin);
+  return has_left ? kUnsubscribed : kNone;
+}
+
+// The gRPC clients that use the proxy inside this broker.
+Result<void> add_proxy_clients(const Migration& migration, const MigrationSet& set,
+                               Holdings& holdings) {
+  if (set.is_gantry) return {};
+  const auto producers = migration.grpc_producers(set);
+  if (!producers) return std::unexpected(producers.error());
+  client::Names ids;
+  for (const auto& [topic, id] : *producers) ids.insert(id);
+  for (const auto& [group, members] : set.online) {
+    for (const protocol::ClientConnection& member : members.connection_set) {
+      if (is_grpc_client(member.client_id)) ids.insert(member.client_id);
+    }
+  }
+  holdings.add({HoldingKind::kProxyClients, std::ssize(ids)});
+  return {};
+}
+
+// Reads a system queue from `offset` on. Returns false if it cannot read all.
+bool add_real_topics(client::Broker& broker, const protocol::MessageQueue& queue,
+                     std::int64_t offset, std::int64_t& budget, client::Names& topics) {
+  const auto count = count_from(broker, queue.topic, queue.queue_id, offset);
+  if (!count || (budget -= *count) < 0) return false;
+  for (std::int64_t left = *count; left > 0;) {
+    const auto pulled = broker.pull(queue, offset, 32);
+    if (!pulled || pulled->answer.next_offset <= offset) return false;
+    for (const client::Message& message : pulled->messages)
+      topics.emplace(message.property(protocol::property::kRealTopic));
+    left -= std::ssize(pulled->messages);
+    offset = pulled->answer.next_offset;
+  }
+  return true;
+}
+
+std::string remedy_for_lag(const Holding& holding, std::string_view step) {
+  const std::string ignore = ignore_option(Subject::kGroup, holding.group);
+  switch (holding.obstacle) {
+    case Holding::Obstacle::kNone:
+      break;
+    case Holding::Obstacle::kOffline:
+      return fmt::format(
+          "no consumer of {} is connected, unless through a proxy; start one, or give up its "
+          "messages with {}",
+          holding.group, ignore);
+    case Holding::Obstacle::kUnsubscribed:
+      return fmt::format(
+          "the consumers of {} no longer subscribe to {}; give up its messages with {}",
+          holding.group, holding.topic, ignore);
+    case Holding::Obstacle::kUnreadable:
+      return fmt::format("{} is not readable on the old broker; if it has moved, {} reopens it",
+                         protocol::popped_topic(holding.group, holding.topic), step);
+  }
   return {};
 }
 
 }  // namespace
 
+bool Holding::is_ignored(const IgnoredNames& ignored) const {
+  return ignored.has(Subject::kKind, kind_name()) || ignored.has(Subject::kGroup, group) ||
+         ignored.has(kind == Kind::kUncounted ? Subject::kSetting : Subject::kTopic, topic);
+}
+
 std::string Holding::text() const {
-  return fmt::format("{} {}{}{}", kind, count, topic.empty() ? "" : " in " + topic,
+  return fmt::format("{} {}{}{}", kind_name(), count, topic.empty() ? "" : " in " + topic,
                      group.empty() ? "" : " of group " + group);
+}
+
+std::string Holding::remedy(bool is_back) const {
+  const std::string_view step = is_back ? "`gantry migrate back`" : "`gantry migrate switch`";
+  const std::string ignore_topic = ignore_option(Subject::kTopic, topic);
+  switch (kind) {
+    case Kind::kWritable:
+      return fmt::format("run {}", step);
+    case Kind::kWritableNowhere:
+      return fmt::format("start the set that has {}, or if it is read-only on purpose, add {}",
+                         topic, ignore_topic);
+    case Kind::kRetries:
+      if (!group.empty()) return remedy_for_lag(*this, step);
+      [[fallthrough]];
+    case Kind::kUnread:
+      return fmt::format("no group consumes {}; keep it until retention, or add {}", topic,
+                         ignore_topic);
+    case Kind::kLag:
+      return remedy_for_lag(*this, step);
+    case Kind::kDeadLetters:
+      return fmt::format("after the switch, run `gantry dlq resend {} --limit {}`, then add {}",
+                         topic.substr(protocol::kDlqTopicPrefix.size()), count, ignore_topic);
+    case Kind::kBroadcast:
+      return fmt::format("check that the consumers of {} have caught up, then add {}", group,
+                         ignore_option(Subject::kKind, kind_name()));
+    case Kind::kUncounted:
+      return fmt::format("check yourself that {} holds no messages, then add {}", topic,
+                         ignore_option(Subject::kSetting, topic));
+    case Kind::kProxyClients:
+      return "gRPC clients use the proxy inside this broker; give them the address of a proxy in "
+             "cluster mode";
+    case Kind::kDelayed:
+    case Kind::kTimers:
+    case Kind::kUnacknowledged:
+    case Kind::kPopRecords:
+    case Kind::kTransactions:
+      break;
+  }
+  return {};
 }
 
 Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
@@ -146,21 +229,24 @@ Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
   if (!queues) return std::unexpected(queues.error());
   for (const auto& [id, bounds] : *queues) holdings.stored += bounds.max_offset;
 
-  for (const auto& [group, members] : set.online) {
-    if (members.message_model != protocol::MessageModel::kClustering &&
-        members.subscription_table.contains(topic)) {
-      holdings.add({"broadcast", std::ssize(members.connection_set), topic, group});
-    }
-  }
-
   client::Names groups = client::groups_of(migration.source_tables(), topic);
-  const char* const kind = protocol::is_retry_topic(topic) ? "retries"
-                           : protocol::is_dlq_topic(topic) ? "dead-letters"
-                           : groups.empty()                ? "unread"
-                                                           : "lag";
-  if (groups.empty()) groups.emplace();
-  for (const std::string& group : groups)
-    holdings.add({kind, client::count_unconsumed(set, topic, group, *queues), topic, group});
+  bool is_broadcast = false;
+  for (const auto& [group, members] : set.online) {
+    if (members.message_model == protocol::MessageModel::kClustering) continue;
+    groups.erase(group);
+    if (!members.subscription_table.contains(topic)) continue;
+    holdings.add({HoldingKind::kBroadcast, std::ssize(members.connection_set), topic, group});
+    is_broadcast = true;
+  }
+  const HoldingKind kind = protocol::is_retry_topic(topic) ? HoldingKind::kRetries
+                           : protocol::is_dlq_topic(topic) ? HoldingKind::kDeadLetters
+                           : groups.empty()                ? HoldingKind::kUnread
+                                                           : HoldingKind::kLag;
+  if (groups.empty() && !is_broadcast) groups.emplace();
+  for (const std::string& group : groups) {
+    holdings.add({kind, client::count_unconsumed(set, topic, group, *queues), topic, group,
+                  obstacle_of(set, topic, group)});
+  }
   return {};
 }
 
@@ -188,7 +274,7 @@ Result<Holdings> find_holdings(const Migration& migration, const MigrationSet& s
           : count_from(broker, state::kTransHalfTopic, 0,
                        set.offset_of(state::kTransHalfTopic, state::kTransactionGroup, 0));
   if (!open) return std::unexpected(open.error());
-  holdings.add({"transactions", *open});
+  holdings.add({HoldingKind::kTransactions, *open});
   GANTRY_TRY(add_timers_and_pops(
       migration, set, number("timerCongestNum") + number("timerOffsetBehind"), holdings));
   GANTRY_TRY(add_delay_levels(broker, set, holdings));
@@ -196,15 +282,41 @@ Result<Holdings> find_holdings(const Migration& migration, const MigrationSet& s
     GANTRY_TRY(add_backlog(migration, set, topic, holdings));
   for (const auto& [name, topic] : set.topics) {
     GANTRY_TRY(add_backlog(migration, set, name, holdings));
-    if (is_writable(topic)) holdings.add({"writable", topic.write_queue_nums, name});
-    if (is_writable_nowhere(migration, name)) holdings.add({"writable-nowhere", 1, name});
+    if (is_writable(topic)) holdings.add({HoldingKind::kWritable, topic.write_queue_nums, name});
+    if (is_writable_nowhere(migration, name))
+      holdings.add({HoldingKind::kWritableNowhere, 1, name});
   }
   // No request counts the messages that these features hold.
   for (const char* key :
        {"enableLmq", "popConsumerKVServiceEnable", "timerRocksDBEnable", "transRocksDBEnable"}) {
-    if (set.settings.is_on(key)) holdings.add({"uncounted", 1, key});
+    if (set.settings.is_on(key)) holdings.add({HoldingKind::kUncounted, 1, key});
   }
+  GANTRY_TRY(add_proxy_clients(migration, set, holdings));
   return holdings;
+}
+
+AwaitedTopics find_awaited_topics(const Migration& migration, const MigrationSet& set,
+                                  const Holdings& holdings) {
+  std::int64_t budget = 20'000;  // messages
+  client::Broker broker = migration.broker(set);
+  AwaitedTopics awaited;
+  if (std::ranges::count(holdings.items, HoldingKind::kTransactions, &Holding::kind) > 0) {
+    const std::int64_t checked = set.offset_of(state::kTransHalfTopic, state::kTransactionGroup, 0);
+    awaited.is_complete =
+        !set.is_gantry &&
+        add_real_topics(broker, {std::string(state::kTransHalfTopic), {}, 0},
+                        std::max<std::int64_t>(checked, 0), budget, awaited.names);
+  }
+  if (std::ranges::count(holdings.items, HoldingKind::kDelayed, &Holding::kind) == 0)
+    return awaited;
+  auto delivered = broker.delay_offsets();
+  awaited.is_complete &= delivered.has_value();
+  for (std::int32_t level = 1; awaited.is_complete && level <= delay_levels(set); ++level) {
+    awaited.is_complete =
+        add_real_topics(broker, {std::string(state::kScheduleTopic), {}, level - 1},
+                        (*delivered)[level], budget, awaited.names);
+  }
+  return awaited;
 }
 
 }  // namespace gantry::cli

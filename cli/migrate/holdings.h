@@ -2,8 +2,10 @@
 // The messages that would be stranded if a broker were removed now.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/migrate/migration.h"
@@ -11,14 +13,40 @@
 namespace gantry::cli {
 
 struct Holding {
-  std::string kind;  // docs/start/from-rocketmq.md lists them
+  // docs/start/from-rocketmq.md describes them.
+  enum class Kind : std::uint8_t {
+    kWritable,
+    kWritableNowhere,
+    kLag,
+    kRetries,
+    kDelayed,
+    kTimers,
+    kUnacknowledged,
+    kPopRecords,
+    kTransactions,
+    kDeadLetters,
+    kBroadcast,
+    kUnread,
+    kUncounted,
+    kProxyClients,
+  };
+  static constexpr std::array<std::string_view, 14> kKindNames{
+      "writable",  "writable-nowhere", "lag",         "retries",      "delayed",
+      "timers",    "unacknowledged",   "pop-records", "transactions", "dead-letters",
+      "broadcast", "unread",           "uncounted",   "proxy-clients"};
+  // Why a group does not consume its lag or its retries, as far as the broker shows it.
+  enum class Obstacle : std::uint8_t { kNone, kOffline, kUnsubscribed, kUnreadable };
+
+  Kind kind = Kind::kLag;
   std::int64_t count = 0;
   std::string topic{}, group{};
+  Obstacle obstacle = Obstacle::kNone;
 
-  bool is_ignored(const MigrationOptions& options) const {
-    return options.ignores(kind) || options.ignores(topic) || options.ignores(group);
-  }
+  std::string_view kind_name() const { return kKindNames[static_cast<std::size_t>(kind)]; }
+  bool is_ignored(const IgnoredNames& ignored) const;
   std::string text() const;
+  // What the user must do. It is empty if waiting clears the holding.
+  std::string remedy(bool is_back) const;
 };
 
 struct Holdings {
@@ -39,5 +67,15 @@ bool is_writable_nowhere(const Migration& migration, const std::string& topic);
 
 // This is no snapshot: it can miss a message that is just moving from one kind to another.
 Result<Holdings> find_holdings(const Migration& migration, const MigrationSet& set);
+
+// The topics that the set's delayed and half messages will go to.
+struct AwaitedTopics {
+  client::Names names;
+  bool is_complete = true;  // false if there are too many messages to read
+
+  bool may_include(const std::string& topic) const { return !is_complete || names.contains(topic); }
+};
+AwaitedTopics find_awaited_topics(const Migration& migration, const MigrationSet& set,
+                                  const Holdings& holdings);
 
 }  // namespace gantry::cli

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // gantry migrate: moves a running RocketMQ cluster to Gantry sets that have joined it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <memory>
 
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
-#include "cli/common/table.h"
 #include "cli/common/text.h"
+#include "cli/migrate/arrivals.h"
 #include "cli/migrate/holdings.h"
 #include "cli/migrate/steps.h"
-#include "protocol/codes.h"
 
 namespace gantry::cli {
 namespace {
@@ -25,108 +24,29 @@ Result<void> report_step(const Migration& migration, std::string_view next) {
   return {};
 }
 
-// Whether a NameServer is Gantry's and knows all broker sets.
-std::string name_server_state(const Migration& migration, const std::string& address) {
-  auto request = protocol::Command::request(to_int(protocol::RequestCode::kGetBrokerClusterInfo));
-  const auto answer =
-      migration.context.connections().call(address, request.with("gantryHaOfCluster", "-"));
-  if (!answer) return "unreachable";
-  const auto info = protocol::ClusterInfo::from_json(answer->body);
-  for (const MigrationSet& set : migration.targets) {
-    if (!info || !info->broker_addr_table.contains(set.name)) return "lacks " + set.name;
-  }
-  return answer->find("gantryHaAddresses") ? "Gantry" : "RocketMQ";
-}
-
-std::string next_for_name_servers(const std::map<std::string, std::string>& states) {
-  std::string next =
-      "nothing. If `finish` has passed for every old broker, the migration is complete.";
-  for (const auto& [address, state] : states) {
-    if (state == "Gantry") continue;
-    if (state != "RocketMQ")
-      return fmt::format("wait until NameServer {} knows all brokers.", address);
-    next = fmt::format("replace NameServer {} with gantry-namesrv, at the same address.", address);
-  }
-  return next;
-}
-
-std::string next_for_brokers(const Migration& migration, bool needs_switch, bool is_drained) {
-  const bool is_back = migration.options.is_back;
-  if (migration.targets.empty())
-    return is_back ? "start the RocketMQ brokers." : "add Gantry sets to this cluster.";
-  if (needs_switch) return is_back ? "gantry migrate back" : "gantry migrate switch";
-  if (!is_drained) return "wait for the brokers to drain.";
-  if (std::ranges::all_of(migration.sources, &MigrationSet::is_retired))
-    return "stop the drained brokers.";
-  return is_back ? "gantry migrate finish --back" : "gantry migrate finish";
-}
-
-Result<void> show_migration(Migration& migration) {
-  const auto ordered = find_ordered_topics(migration);
-  if (!ordered) return std::unexpected(ordered.error());
-  Json brokers = Json::object();
-  Table table({{"BROKER"}, {"HOLDS"}, {"COUNT", Align::kRight}, {"WHERE"}, {"GROUP"}});
-  bool needs_switch = !ordered->empty(), is_drained = true;
-  for (const MigrationSet& source : migration.sources) {
-    const auto holdings = find_holdings(migration, source);
-    if (!holdings) return std::unexpected(holdings.error());
-    Json& list = brokers[source.name] = Json::array();
-    for (const Holding& one : holdings->items) {
-      if (one.is_ignored(migration.options)) continue;
-      list.push_back(
-          {{"kind", one.kind}, {"count", one.count}, {"where", one.topic}, {"group", one.group}});
-      table.add({source.name, one.kind, format_count(one.count), one.topic, one.group});
-      needs_switch |= one.kind == "writable";
-      is_drained = false;
-    }
-    if (list.empty()) table.add({source.name, "nothing"});
-  }
-  std::map<std::string, std::string> name_servers;
-  for (const std::string& address : (*migration.context.name_server())->addresses()) {
-    name_servers[address] = name_server_state(migration, address);
-  }
-  const std::string next = needs_switch || !migration.sources.empty()
-                               ? next_for_brokers(migration, needs_switch, is_drained)
-                           : migration.options.is_back
-                               ? "nothing; the cluster has no Gantry broker."
-                               : next_for_name_servers(name_servers);
-  if (migration.context.options.json) {
-    print_json(migration.context, {{"brokers", brokers},
-                                   {"drained", is_drained},
-                                   {"ordered", *ordered},
-                                   {"nameServers", name_servers},
-                                   {"next", next}});
-    return {};
-  }
-  Fields fields;
-  for (const auto& [topic, evidence] : *ordered)
-    fields.add("Ordered topic", topic + ": " + evidence);
-  for (const auto& [address, state] : name_servers)
-    fields.add("NameServer", address + ": " + state);
-  fields.add("Next", next);
-  migration.context.env.out << (table.rows() == 0 ? "" : table.text() + '\n') << fields.text();
-  return {};
-}
-
 // Fails if a source holds anything. The result changes when a message arrives or a source leaves.
-Result<std::map<std::string, std::int64_t>> check_drained(const Migration& migration) {
+Result<std::map<std::string, std::int64_t>> check_drained(Migration& migration) {
   if (migration.sources.empty())
     return migration_refused(
         "no broker to drain is registered; one that is down may still hold messages");
   if (migration.targets.empty())
     return migration_refused("the cluster would be left without brokers");
-  const auto ordered = find_ordered_topics(migration);
-  if (!ordered) return std::unexpected(ordered.error());
-  if (!ordered->empty())
-    return migration_refused("the switch of topic " + ordered->begin()->first + " is not complete");
+  for (const MigrationSet& target : migration.targets) {
+    for (const auto& [name, topic] : target.topics) {
+      if (is_held(topic))
+        return migration_refused("the switch of topic " + name + " is not complete");
+    }
+  }
   std::map<std::string, std::int64_t> stored;
   for (const MigrationSet& source : migration.sources) {
     const auto holdings = find_holdings(migration, source);
     if (!holdings) return std::unexpected(holdings.error());
     for (const Holding& one : holdings->items) {
-      if (one.is_ignored(migration.options)) continue;
-      return migration_refused(fmt::format(
-          "{} is not drained: {}; `gantry migrate status` shows all", source.name, one.text()));
+      if (one.is_ignored(migration.options.ignored)) continue;
+      const std::string remedy = one.remedy(migration.options.is_back);
+      return migration_refused(
+          fmt::format("{} is not drained: {}{}; `gantry migrate status` shows all", source.name,
+                      one.text(), remedy.empty() ? "" : " (" + remedy + ")"));
     }
     stored[source.name] = holdings->stored;
   }
@@ -134,22 +54,56 @@ Result<std::map<std::string, std::int64_t>> check_drained(const Migration& migra
 }
 
 Result<void> retire_sources(Migration& migration) {
+  GANTRY_TRY(require_arrivals(migration, moved_topics(migration), {}));
   const auto before = check_drained(migration);
   if (!before) return std::unexpected(before.error());
   GANTRY_TRY(migration.settle("to confirm that no more messages arrive"));
-  const auto later = Migration::read(migration.context, migration.options);
+  auto later = Migration::read(migration.context, migration.options);
   if (!later) return std::unexpected(later.error());
   const auto after = check_drained(*later);
   if (!after) return std::unexpected(after.error());
   if (*before != *after)
     return migration_refused(
         "messages still arrive at the drained brokers, or one of them is down");
+  GANTRY_TRY(require_arrivals(*later, moved_topics(*later), {}));
   std::string names;
   for (const MigrationSet& source : later->sources) {
     GANTRY_TRY(later->set_retired(source, true));
     names += ' ' + source.name;
   }
   return report_step(migration, "stop the drained brokers:" + names);
+}
+
+// Users and settings are names of --ignore only in the steps that copy.
+Result<void> check_ignored_names(const Migration& migration, bool copies) {
+  const IgnoredNames& ignored = migration.options.ignored;
+  if (ignored.values.empty()) return {};
+  const auto users = copies ? user_names(migration) : client::Names();
+  if (!users) return std::unexpected(users.error());
+  const auto is_known = [&](const MigrationSet& set, Subject subject, const std::string& name) {
+    switch (subject) {
+      case Subject::kKind:
+        return name == kStoppedKind || std::ranges::count(Holding::kKindNames, name) > 0;
+      case Subject::kTopic:
+        return set.topics.contains(name) || set.group_topics.contains(name);
+      case Subject::kGroup:
+        return set.groups.groups.contains(name);
+      case Subject::kUser:
+        return users->contains(name);
+      case Subject::kSetting:
+        return set.settings.has(name);
+    }
+    return false;
+  };
+  const auto exists = [&](Subject subject, const std::string& name) {
+    const auto has_it = [&](const MigrationSet& set) { return is_known(set, subject, name); };
+    return std::ranges::any_of(migration.sources, has_it) ||
+           std::ranges::any_of(migration.targets, has_it);
+  };
+  GANTRY_TRY(ignored.check_unambiguous(exists));
+  for (const std::string& value : ignored.unknown(exists))
+    migration.context.warn(fmt::format("--ignore {} names nothing that this step knows", value));
+  return {};
 }
 
 using MigrationStep = Result<void> (*)(Migration&);
@@ -159,12 +113,24 @@ Outcome run_step(Context& context, const MigrationOptions& options, MigrationSte
     return bad_usage("choose either --keep-order or --allow-reordering");
   auto migration = Migration::read(context, options);
   if (!migration) return fail(migration.error());
+  const bool copies = step != show_migration && step != retire_sources;
+  if (const auto known = check_ignored_names(*migration, copies); !known)
+    return fail(known.error());
   if (const auto done = step(*migration); !done) return fail(done.error());
   return {};
 }
 
 Result<void> copy_step(Migration& migration) {
+  GANTRY_TRY(check_copy(migration));
   GANTRY_TRY(copy_metadata(migration));
+  BroadcastGroups groups = find_broadcast_groups(migration);
+  groups.online.merge(groups.stopped);
+  if (!groups.online.empty()) {
+    migration.context.warn(
+        fmt::format("a broadcasting consumer misses messages if it is stopped during the switch; "
+                    "these groups broadcast, or may: {}",
+                    fmt::join(groups.online, ", ")));
+  }
   return report_step(migration, "gantry migrate switch");
 }
 
@@ -194,9 +160,9 @@ void add_migrate_commands(Command app, Context& context) {
         .not_empty()
         .type_name("NAME");
     command
-        .add_option("--ignore", options->ignored,
-                    "Leave out a topic, a user, a setting, a group's lag or a kind of the status "
-                    "(repeatable)")
+        .add_option("--ignore", options->ignored.values,
+                    "Leave out a topic, group, user, setting or kind of the status, such as orders "
+                    "or group:orders (repeatable)")
         .one_each_time()
         .not_empty()
         .type_name("NAME");
@@ -227,11 +193,9 @@ void add_migrate_commands(Command app, Context& context) {
                      "After the first copy, also create missing users and rules");
   }
   for (Command command : {forth, back, finish}) {
-    command
-        .add_option("--settle", options->settle_seconds,
-                    "Seconds within which all clients refresh routes and rebalance")
-        .between(1, 3600)
-        .show_default();
+    command.add_duration("--settle", options->settle,
+                         "Time within which all clients refresh routes and rebalance",
+                         {.min = std::chrono::seconds(1), .max = std::chrono::hours(1)});
   }
   for (Command command : {forth, back}) {
     command.add_flag("--keep-order", options->keeps_order,
@@ -244,9 +208,12 @@ void add_migrate_commands(Command app, Context& context) {
         .one_each_time()
         .type_name("TOPIC");
     command
-        .add_option("--wait", options->wait_seconds, "Seconds to wait for ordered topics to drain")
-        .between(0, 604800)
-        .show_default();
+        .add_option("--unordered", options->unordered,
+                    "A topic whose order does not matter (repeatable)")
+        .one_each_time()
+        .type_name("TOPIC");
+    command.add_duration("--wait", options->wait, "Time to wait for ordered topics to drain",
+                         {.max = std::chrono::days(7)});
   }
 }
 

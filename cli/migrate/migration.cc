@@ -5,8 +5,10 @@
 
 #include <ostream>
 
+#include "cli/common/command_line.h"
 #include "cli/common/text.h"
 #include "cli/common/wait.h"
+#include "protocol/codes.h"
 #include "state/system_topics.h"
 
 namespace gantry::cli {
@@ -97,15 +99,54 @@ std::vector<const client::SetTables*> Migration::source_tables() const {
   return tables;
 }
 
+Result<void> Migration::refresh_offsets(MigrationSet& set) const {
+  auto offsets = broker(set).consumer_offsets();
+  if (!offsets) return std::unexpected(offsets.error());
+  offsets->merge(set.offsets);  // keeps the subscriptions without a commit
+  set.offsets = *std::move(offsets);
+  return {};
+}
+
+Result<GrpcProducers> Migration::grpc_producers(const MigrationSet& set) const {
+  GrpcProducers found;
+  if (!set.is_gantry && !set.settings.has("timerWheelEnable")) return found;  // RocketMQ 4
+  const auto answer = broker(set).ask(
+      protocol::Command::request(to_int(protocol::RequestCode::kGetAllProducerInfo)));
+  if (!answer) return std::unexpected(answer.error());
+  const auto table = protocol::ProducerTableInfo::from_json(answer->body);
+  if (!table) return std::unexpected(table.error());
+  for (const auto& [group, producers] : table->data) {
+    for (const protocol::ProducerInfo& producer : producers) {
+      if (set.topics.contains(group) && is_grpc_client(producer.client_id))
+        found.emplace(group, producer.client_id);
+    }
+  }
+  return found;
+}
+
+std::optional<protocol::ConsumerRunningInfo> Migration::report_of(const MigrationSet& set,
+                                                                  const std::string& group,
+                                                                  const std::string& client_id) {
+  if (silent_clients.contains(client_id)) return std::nullopt;
+  auto report = broker(set).running_info(group, client_id);
+  if (report) return *std::move(report);
+  if (report.error().code != ErrorCode::kNotFound) silent_clients.insert(client_id);
+  return std::nullopt;
+}
+
 void Migration::say(std::string_view text) const {
   context.env.err << printable(text) << '\n' << std::flush;
 }
 
 Result<void> Migration::settle(std::string_view purpose) const {
-  say(fmt::format("Waiting {} s {}.", options.settle_seconds, purpose));
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(options.settle_seconds);
-  if (!sleep_until(context.env.stop, end))
+  say(fmt::format("Waiting {} {}.", duration_argument(options.settle), purpose));
+  return pause(options.settle);
+}
+
+Result<void> Migration::pause(std::chrono::milliseconds time) const {
+  if (!sleep_until(context.env.stop, std::chrono::steady_clock::now() + time))
     return migration_refused("interrupted; run the same command again");
+  if (time < std::chrono::minutes(1)) return {};
   // Servers close idle connections.
   for (const auto* side : {&sources, &targets}) {
     for (const MigrationSet& set : *side) {
@@ -124,6 +165,32 @@ Result<void> Migration::set_retired(const MigrationSet& set, bool is_retired) co
                                                                        : "brokerPermission=6"));
   }
   return {};
+}
+
+Result<void> set_permission(client::Broker broker, protocol::TopicConfig& topic,
+                            std::int32_t perm) {
+  auto current = broker.topic_config(topic.topic_name);
+  if (!current) return std::unexpected(current.error());
+  current->perm = perm;
+  GANTRY_TRY(broker.update_topic(*current, ""));
+  topic = *std::move(current);
+  return {};
+}
+
+bool is_grpc_client(std::string_view client_id) {
+  const auto take_number = [&](char before) {
+    if (!client_id.starts_with(before)) return false;
+    const std::size_t end =
+        std::min(client_id.find_first_not_of("0123456789", 1), client_id.size());
+    client_id.remove_prefix(end);
+    return end > 1;
+  };
+  const std::string_view host = client_id.substr(0, client_id.find('@'));
+  client_id.remove_prefix(host.size());
+  if (!take_number('@')) return false;
+  if (take_number('@')) return client_id.starts_with('@');
+  const bool is_address = host.find_first_not_of("0123456789.") == host.npos || host.contains(':');
+  return !is_address && take_number('#');
 }
 
 }  // namespace gantry::cli

@@ -6,12 +6,17 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/common/broker_settings.h"
 #include "cli/common/context.h"
+#include "cli/migrate/ignored_names.h"
 #include "client/set_tables.h"
+#include "protocol/consumer_running_info.h"
 
 namespace gantry::cli {
 
@@ -29,12 +34,14 @@ struct MigrationOptions {
   std::string cluster;
   bool is_back = false;  // from Gantry to RocketMQ
   std::string acl_file;
-  std::vector<std::string> ignored, ordered;
+  IgnoredNames ignored;
+  std::vector<std::string> ordered, unordered;
   bool keeps_order = false, allows_reordering = false, copies_users = false;
-  int settle_seconds = 60, wait_seconds = 300;
-
-  bool ignores(std::string_view name) const { return std::ranges::count(ignored, name) > 0; }
+  std::chrono::milliseconds settle = std::chrono::minutes(1), wait = std::chrono::minutes(5);
 };
+
+// Pairs of a topic and a client id.
+using GrpcProducers = std::set<std::pair<std::string, std::string>>;
 
 struct Migration {
   // Fails unless every broker set of the cluster has a master that responds.
@@ -42,25 +49,50 @@ struct Migration {
 
   client::Broker broker(const MigrationSet& set) const { return context.broker(set.leader); }
   std::vector<const client::SetTables*> source_tables() const;
+  bool ignores(Subject subject, std::string_view name) const {
+    return options.ignored.has(subject, name);
+  }
+  // Reads the offsets again.
+  Result<void> refresh_offsets(MigrationSet& set) const;
+  Result<GrpcProducers> grpc_producers(const MigrationSet& set) const;
+  // What a consumer says of itself. A client that has not answered is not asked again.
+  std::optional<protocol::ConsumerRunningInfo> report_of(const MigrationSet& set,
+                                                         const std::string& group,
+                                                         const std::string& client_id);
   // Reports progress on stderr.
   void say(std::string_view text) const;
   // Waits until clients have fetched routes and rebalanced.
   Result<void> settle(std::string_view purpose) const;
+  // Fails if the user interrupts it.
+  Result<void> pause(std::chrono::milliseconds time) const;
   // Sets brokerPermission on all members, so that it survives a failover.
   Result<void> set_retired(const MigrationSet& set, bool is_retired) const;
 
   Context& context;
   const MigrationOptions& options;
   std::vector<MigrationSet> sources{}, targets{};
+  client::Names silent_clients{};
 };
 
 inline bool is_writable(const protocol::TopicConfig& topic) {
   return (topic.perm & protocol::kPermWrite) != 0;
 }
+inline bool is_readable(const protocol::TopicConfig& topic) {
+  return (topic.perm & protocol::kPermRead) != 0;
+}
+// A drained topic has no permission, so that consumers leave its queues.
+inline bool is_closed(const protocol::TopicConfig& topic) { return topic.perm == 0; }
 // While an ordered topic moves, its target has the permission "inherit" instead of "read".
 inline bool is_held(const protocol::TopicConfig& topic) {
   return (topic.perm & (protocol::kPermInherit | protocol::kPermRead)) == protocol::kPermInherit;
 }
+
+// Changes only the permission of the topic as the broker has it now, and updates `topic`.
+Result<void> set_permission(client::Broker broker, protocol::TopicConfig& topic, std::int32_t perm);
+
+// By the form of its id: "host@pid@index@random", or "host@pid#index" for Rust. Remoting clients
+// start with an IP address.
+bool is_grpc_client(std::string_view client_id);
 
 inline std::unexpected<Error> migration_refused(std::string why) {
   return make_error(ErrorCode::kConflict, Cause::kPartlyDone, std::move(why));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps of a live migration that change brokers.
+// The steps of a live migration.
 #pragma once
 
 #include <map>
@@ -11,14 +11,24 @@ namespace gantry::cli {
 
 // Creates the users and rules that the targets lack. Fails where two brokers disagree about a user.
 Result<void> copy_users(Migration& migration);
+// The names of the users that the brokers store.
+Result<client::Names> user_names(const Migration& migration);
 
-// Creates everything that the targets lack, users included. New topics are read-only. Fails first
-// if a target's settings would break clients or weaken access control.
+// Fails if a target's settings would break clients or weaken access control, or if it cannot take
+// a group or a topic. Changes nothing.
+Result<void> check_copy(const Migration& migration);
+// Creates everything that the targets lack, users included. New topics are read-only.
 Result<void> copy_metadata(Migration& migration);
 
-// The topics that have yet to move and seem to rely on order, each with the evidence.
+// Topics that have yet to move, each with the evidence.
 using OrderedTopics = std::map<std::string, std::string, std::less<>>;
-Result<OrderedTopics> find_ordered_topics(const Migration& migration);
+struct TopicOrder {
+  OrderedTopics ordered;
+  OrderedTopics undecided;  // only the user can say
+};
+Result<TopicOrder> find_ordered_topics(Migration& migration);
+
+Result<void> show_migration(Migration& migration);
 
 // Copies, and then makes topics writable on the targets and read-only on the sources.
 Result<void> switch_writes(Migration& migration);

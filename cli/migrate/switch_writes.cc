@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fmt/format.h>
 
+#include <array>
 #include <set>
 
-#include "cli/common/wait.h"
+#include "cli/migrate/arrivals.h"
 #include "cli/migrate/holdings.h"
+#include "cli/migrate/old_queues.h"
 #include "cli/migrate/steps.h"
 
 namespace gantry::cli {
@@ -20,10 +22,7 @@ struct TopicPart {
   protocol::TopicConfig& config;
 
   Result<void> set_permission(std::int32_t perm) {
-    // The topic may have been changed since it was read. RocketMQ 4 does not have this request.
-    if (auto current = broker.topic_config(config.topic_name)) config = *std::move(current);
-    config.perm = perm;
-    return broker.update_topic(config, "");
+    return cli::set_permission(broker, config, perm);
   }
   // Sets or clears the permission to write, and ends a hold.
   Result<void> set_writable(bool writable) {
@@ -64,7 +63,7 @@ Result<void> check_order_can_be_kept(Migration& migration, const std::string& to
     if (is_held(part.config) || !is_writable(part.config)) continue;
     return migration_refused(
         fmt::format("topic {0} is already writable on both sides, so its order cannot be kept; "
-                    "move the others with --ignore {0}, and then use --allow-reordering",
+                    "add --unordered {0}",
                     topic));
   }
   return {};
@@ -85,55 +84,135 @@ Result<void> stop_ordered_sends(Migration& migration, const std::string& topic) 
   return {};
 }
 
-// Lets consumers read each topic on its target as soon as the sources have drained it.
-Result<void> release_when_drained(Migration& migration, OrderedTopics held) {
-  const auto deadline =
-      std::chrono::steady_clock::now() + std::chrono::seconds(migration.options.wait_seconds);
-  for (;;) {
+// What the sources hold of these topics, except what the user ignores.
+Result<Holdings> backlog_of(Migration& migration, MigrationSet& source,
+                            const OrderedTopics& topics) {
+  GANTRY_TRY(migration.refresh_offsets(source));
+  Holdings holdings;
+  for (const auto& [topic, evidence] : topics) {
+    if (source.topics.contains(topic)) GANTRY_TRY(add_backlog(migration, source, topic, holdings));
+  }
+  std::erase_if(holdings.items,
+                [&](const Holding& one) { return one.is_ignored(migration.options.ignored); });
+  return holdings;
+}
+
+std::string with_remedy(const Migration& migration, const Holding& holding) {
+  const std::string remedy = holding.remedy(migration.options.is_back);
+  return remedy.empty() ? holding.text() : fmt::format("{} ({})", holding.text(), remedy);
+}
+
+// A group that does not drain an ordered topic would keep its new messages from all groups. So
+// every group that has a backlog must be seen to consume before the topic is paused.
+Result<void> check_groups_consume(Migration& migration, OrderedTopics topics) {
+  std::erase_if(topics, [&](const auto& topic) {
+    const auto parts = topic_parts(migration, migration.targets, topic.first);
+    return std::ranges::any_of(parts, [](const TopicPart& part) { return is_held(part.config); });
+  });
+  if (topics.empty()) return {};
+  using Key = std::array<std::string, 3>;  // the set, the topic and the group
+  std::map<Key, client::Broker::Offsets> idle;
+  const auto deadline = std::chrono::steady_clock::now() + migration.options.settle;
+  for (bool is_first = true;; is_first = false) {
     std::set<std::string> obstacles;
+    auto earlier = std::exchange(idle, {});
     for (MigrationSet& source : migration.sources) {
-      auto offsets = migration.broker(source).consumer_offsets();
-      if (!offsets) return std::unexpected(offsets.error());
-      offsets->merge(source.offsets);  // keeps the subscriptions without a commit
-      source.offsets = *std::move(offsets);
+      const auto backlog = backlog_of(migration, source, topics);
+      if (!backlog) return std::unexpected(backlog.error());
+      for (const Holding& one : backlog->items) {
+        const Key key{source.name, one.topic, one.group};
+        const auto stored = source.offsets.find({one.topic, one.group});
+        const bool has_offsets = one.kind == Holding::Kind::kLag && stored != source.offsets.end();
+        const auto offsets = has_offsets ? stored->second : client::Broker::Offsets();
+        if (!is_first && (!earlier.contains(key) || earlier[key] != offsets)) continue;
+        idle[key] = offsets;
+        obstacles.insert(with_remedy(migration, one));
+      }
     }
-    for (const auto& [topic, evidence] : std::exchange(held, {})) {
+    if (obstacles.empty()) return {};
+    if (std::chrono::steady_clock::now() >= deadline) {
+      return migration_refused(fmt::format(
+          "nothing was changed, because these messages of ordered topics are not being consumed, "
+          "and would hold back all new ones: {}",
+          fmt::join(obstacles, "; ")));
+    }
+    if (is_first) migration.say("Checking that the groups of ordered topics consume.");
+    GANTRY_TRY(migration.pause(std::chrono::seconds(1)));
+  }
+}
+
+// Brokers take sends for a read-only topic. So producers have stopped only when the old queues have
+// got nothing for the last quarter of the time that clients need to refresh their routes.
+Result<void> await_last_sends(Migration& migration, const OrderedTopics& topics) {
+  const auto quarter = migration.options.settle / 4;
+  migration.say("Waiting for the producers of ordered topics to stop; their sends fail meanwhile.");
+  GANTRY_TRY(migration.pause(migration.options.settle - quarter));
+  const auto deadline = std::chrono::steady_clock::now() + quarter + migration.options.wait;
+  for (std::map<std::string, std::int64_t> earlier;;) {
+    std::map<std::string, std::int64_t> stored;
+    for (const auto& [topic, evidence] : topics) {
+      Holdings holdings;
       for (const MigrationSet& source : migration.sources) {
-        Holdings holdings;
         if (source.topics.contains(topic))
           GANTRY_TRY(add_backlog(migration, source, topic, holdings));
-        for (const Holding& holding : holdings.items) {
-          if (holding.is_ignored(migration.options)) continue;
-          obstacles.insert(holding.text());
-          held[topic] = evidence;
-        }
       }
-      if (held.contains(topic)) continue;
+      stored[topic] = holdings.stored;
+    }
+    const auto differs = std::ranges::mismatch(stored, earlier).in1;
+    if (differs == stored.end()) return {};
+    if (!earlier.empty() && std::chrono::steady_clock::now() >= deadline) {
+      return migration_refused(fmt::format(
+          "a producer still sends to the old queues of {}; restart it and run this command again, "
+          "because other sends to ordered topics fail until then",
+          differs->first));
+    }
+    earlier = std::move(stored);
+    GANTRY_TRY(migration.pause(quarter));
+  }
+}
+
+// Lets consumers read each topic on its target as soon as the sources have drained it.
+Result<void> release_when_drained(Migration& migration, OrderedTopics held) {
+  constexpr int kLooksPerReport = 10;
+  const auto deadline = std::chrono::steady_clock::now() + migration.options.wait;
+  for (int look = 1; !held.empty(); ++look) {
+    std::set<std::string> obstacles;
+    OrderedTopics drained = held;
+    for (MigrationSet& source : migration.sources) {
+      const auto backlog = backlog_of(migration, source, held);
+      if (!backlog) return std::unexpected(backlog.error());
+      for (const Holding& holding : backlog->items) {
+        obstacles.insert(with_remedy(migration, holding));
+        drained.erase(holding.topic);
+      }
+    }
+    for (const auto& [topic, evidence] : drained) {
       GANTRY_TRY(ordered_target(migration, topic).set_writable(true));
       migration.say(fmt::format("Topic {} has moved in order.", topic));
+      held.erase(topic);
     }
-    if (held.empty()) return {};
-    const auto next = std::chrono::steady_clock::now() + std::chrono::seconds(1);
-    if (next > deadline || !sleep_until(migration.context.env.stop, next)) {
+    if (held.empty()) break;
+    if (look % kLooksPerReport == 0)
+      migration.say(fmt::format("Waiting for: {}.", fmt::join(obstacles, "; ")));
+    if (std::chrono::steady_clock::now() >= deadline || !migration.pause(std::chrono::seconds(1))) {
       return migration_refused(
           fmt::format("new messages of ordered topics are stored, but not delivered before "
                       "this command is run again and these have been consumed: {}",
                       fmt::join(obstacles, "; ")));
     }
   }
+  return {};
 }
 
 Result<void> move_in_order(Migration& migration, const OrderedTopics& ordered) {
-  std::vector<std::string> stopped;
+  OrderedTopics stopped;
   for (const auto& [topic, evidence] : ordered) {
     if (is_writable(ordered_target(migration, topic).config)) continue;
     GANTRY_TRY(stop_ordered_sends(migration, topic));
-    stopped.push_back(topic);
+    stopped[topic] = evidence;
   }
-  if (!stopped.empty())
-    GANTRY_TRY(migration.settle(
-        "for the producers of ordered topics to stop; their sends fail meanwhile"));
-  for (const std::string& topic : stopped) {
+  if (!stopped.empty()) GANTRY_TRY(await_last_sends(migration, stopped));
+  for (const auto& [topic, evidence] : stopped) {
     GANTRY_TRY(ordered_target(migration, topic).set_permission(kPermInherit | kPermWrite));
   }
   return release_when_drained(migration, ordered);
@@ -161,49 +240,83 @@ Result<void> check_targets_are_registered(const Migration& migration) {
   return {};
 }
 
+Result<void> check_order_is_decided(Migration& migration, const TopicOrder& order) {
+  const MigrationOptions& options = migration.options;
+  for (const auto& [topic, evidence] : order.ordered) {
+    if (options.keeps_order) {
+      GANTRY_TRY(check_order_can_be_kept(migration, topic));
+    } else {
+      migration.context.warn(
+          fmt::format("the keys of topic {} move to other queues, and {}", topic, evidence));
+    }
+  }
+  if (options.allows_reordering) return {};
+  std::vector<std::string> undecided;
+  for (const auto& [topic, evidence] : order.undecided)
+    undecided.push_back(fmt::format("{} ({})", topic, evidence));
+  if (!undecided.empty()) {
+    return migration_refused(fmt::format(
+        "these topics may be ordered: {}. Name each with --ordered or --unordered, or choose "
+        "--allow-reordering",
+        fmt::join(undecided, ", ")));
+  }
+  if (order.ordered.empty() || options.keeps_order) return {};
+  return migration_refused(
+      "there are ordered topics; choose --keep-order, which pauses their sends, or "
+      "--allow-reordering");
+}
+
+Result<void> check_no_broadcast_is_stopped(const Migration& migration) {
+  const BroadcastGroups groups = find_broadcast_groups(migration);
+  if (groups.stopped.empty()) return {};
+  return migration_refused(fmt::format(
+      "these groups have no consumers and no offsets: {}. If one broadcasts, it would miss the "
+      "messages that arrive before it starts again. Start it, or add {}, or {} for all",
+      fmt::join(groups.stopped, ", "), ignore_option(Subject::kGroup, "NAME"),
+      ignore_option(Subject::kKind, kStoppedKind)));
+}
+
+// The topics that a source still takes sends for.
+client::Names topics_to_move(const Migration& migration) {
+  client::Names topics;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [name, topic] : source.topics) {
+      if (migration.ignores(Subject::kTopic, name)) continue;
+      if (is_writable(topic)) topics.insert(name);
+      if (!is_writable_nowhere(migration, name)) continue;
+      migration.context.warn(
+          fmt::format("topic {} is writable nowhere; is a broker set down?", name));
+    }
+  }
+  return topics;
+}
+
 }  // namespace
 
 Result<void> switch_writes(Migration& migration) {
-  const MigrationOptions& options = migration.options;
-  auto ordered = find_ordered_topics(migration);
-  if (!ordered) return std::unexpected(ordered.error());
-  std::set<std::string> moving;
-  for (const auto& [topic, evidence] : *ordered) {
-    migration.context.warn(
-        fmt::format("the keys of topic {} move to other queues, and {}", topic, evidence));
-    if (options.keeps_order) GANTRY_TRY(check_order_can_be_kept(migration, topic));
-    moving.insert(topic);
-  }
-  if (!ordered->empty() && !options.keeps_order && !options.allows_reordering) {
-    return migration_refused(
-        "there are ordered topics; choose --keep-order, which pauses their sends, or "
-        "--allow-reordering");
-  }
-  if (!options.keeps_order) ordered->clear();
+  GANTRY_TRY(check_copy(migration));
   GANTRY_TRY(check_targets_are_registered(migration));
+  const auto order = find_ordered_topics(migration);
+  if (!order) return std::unexpected(order.error());
+  GANTRY_TRY(check_order_is_decided(migration, *order));
+  const OrderedTopics kept = migration.options.keeps_order ? order->ordered : OrderedTopics();
+  client::Names moving = topics_to_move(migration);
+  const bool moves_any = !moving.empty();
+  if (moves_any) GANTRY_TRY(check_no_broadcast_is_stopped(migration));
+  GANTRY_TRY(check_groups_consume(migration, kept));
+
   GANTRY_TRY(copy_metadata(migration));
   for (const MigrationSet& target : migration.targets) {
     if (target.is_retired()) GANTRY_TRY(migration.set_retired(target, false));
   }
-
-  bool has_writable_source = false;
-  for (const MigrationSet& source : migration.sources) {
-    for (const auto& [name, topic] : source.topics) {
-      if (is_writable_nowhere(migration, name) && !options.ignores(name)) {
-        migration.context.warn(
-            fmt::format("topic {} is writable nowhere; is a broker set down?", name));
-      }
-      if (!is_writable(topic) || options.ignores(name)) continue;
-      moving.insert(name);
-      has_writable_source = true;
-    }
-  }
-  // Broadcast consumers start at the end of a queue that is new to them.
-  if (has_writable_source) GANTRY_TRY(migration.settle("for consumers to find the new queues"));
+  // A client refreshes its routes, and only then sends a heartbeat to the new brokers.
+  if (moves_any) GANTRY_TRY(require_arrivals(migration, moving, 2 * migration.options.settle));
+  for (const auto& [topic, evidence] : order->ordered) moving.insert(topic);
   for (const std::string& topic : moving) {
-    if (!ordered->contains(topic)) GANTRY_TRY(move_at_once(migration, topic));
+    if (!kept.contains(topic)) GANTRY_TRY(move_at_once(migration, topic));
   }
-  return move_in_order(migration, *ordered);
+  GANTRY_TRY(move_in_order(migration, kept));
+  return close_drained_topics(migration, moves_any && kept.empty());
 }
 
 }  // namespace gantry::cli

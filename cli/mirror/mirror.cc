@@ -6,9 +6,19 @@
 #include <algorithm>
 
 #include "cli/common/topic_data.h"
+#include "cli/migrate/target_settings.h"
 #include "protocol/group_topics.h"
 
 namespace gantry::cli {
+
+namespace {
+
+bool may_pass(const Error& error) {
+  return error.code == ErrorCode::kTimeout || error.code == ErrorCode::kUnavailable ||
+         error.code == ErrorCode::kBusy;
+}
+
+}  // namespace
 
 Outcome Mirror::refresh() {
   auto sources = clusters_.source.masters();
@@ -21,17 +31,50 @@ Outcome Mirror::refresh() {
   const auto plans = make_plans();
   if (!plans) return std::unexpected(plans.error());
   auto before = std::exchange(mirrors_, {});
+  bool has_new_topics = false;
   for (const Plan& plan : *plans) {
+    inspect_source(plan);
     const std::pair key(plan.config.topic_name, plan.from_set);
     if (auto known = before.extract(key); known && known.mapped().plan() == plan) {
       mirrors_.insert(std::move(known));
     } else if (auto opened = TopicMirror::open(clusters_, plan)) {
       mirrors_.emplace(key, *std::move(opened));
+      has_new_topics = true;
     } else {
       failed(plan, opened.error());
     }
   }
-  return {};
+  // A message to a retry topic would otherwise create a group, with the wrong name or settings.
+  return has_new_topics ? create_groups() : Outcome();
+}
+
+void Mirror::inspect_source(const Plan& plan) {
+  if (inspected_.contains(plan.from_address)) return;
+  const auto source = BrokerSettings::read(clusters_.source.broker(plan.from_address));
+  if (!source && may_pass(source.error())) return;
+  Source& known = inspected_[plan.from_address];
+  if (!source) return warn_of_hidden_pops(plan, "its configuration is not readable");
+  known.has_pop_timers = !source->is_gantry() && source->is_on("timerWheelEnable");
+  for (const char* key : {"popConsumerKVServiceEnable", "timerRocksDBEnable"}) {
+    if (!source->is_gantry() && source->is_on(key))
+      warn_of_hidden_pops(plan, fmt::format("it has {}=true", key));
+  }
+  const auto target = BrokerSettings::read(clusters_.target.broker(plan.to_address));
+  if (!target) return;
+  for (const auto& [key, value] : settings_to_match(*source, *target)) {
+    if (key == "fileReservedTime" || key == "maxMessageSize" || key == "authenticationEnabled")
+      clusters_.target.warn(
+          fmt::format("{} needs {}={} to match the source", plan.to_set, key, value));
+  }
+}
+
+void Mirror::warn_of_hidden_pops(const Plan& plan, std::string_view why) const {
+  if (choice_.with_retries) return;
+  clusters_.target.warn(
+      fmt::format("the unacknowledged POP messages of {} cannot be seen, because {}; if groups use "
+                  "POP or gRPC, "
+                  "add --retries",
+                  plan.from_set, why));
 }
 
 // Their topics are not copied for now, so nobody must believe that the mirror has caught up.
@@ -127,12 +170,37 @@ void Mirror::copy_some() {
   });
 }
 
-Outcome Mirror::copy_groups() {
+Outcome Mirror::create_groups() {
   const auto at_source = collect_groups(clusters_.source, sources_);
   if (!at_source) return std::unexpected(at_source.error());
   const auto at_target = collect_groups(clusters_.target, targets_);
   if (!at_target) return std::unexpected(at_target.error());
-  for_each([&](TopicMirror& mirror) { return mirror.copy_groups(*at_source, *at_target); });
+  for_each([&](TopicMirror& mirror) { return mirror.create_groups(*at_source, *at_target); });
+  return {};
+}
+
+Outcome Mirror::copy_groups() {
+  // RocketMQ moves a message to its retry topic some time after its lease has ended.
+  constexpr std::int64_t kReviveMs = 60'000;
+  if (auto created = create_groups(); !created) return created;
+  for_each([](TopicMirror& mirror) { return mirror.read_offsets(); });
+  const std::int64_t now_ms = clusters_.source.env.clock.wall_ms();
+  std::map<std::string, Result<void>> updates;
+  for_each([&](TopicMirror& mirror) -> Result<void> {
+    const std::string& address = mirror.plan().from_address;
+    const auto source = inspected_.find(address);
+    if (source == inspected_.end())
+      return make_error(ErrorCode::kUnavailable, "the source's configuration has not been read");
+    auto& [has_pop_timers, pops] = source->second;
+    if (has_pop_timers && !updates.contains(address))
+      updates[address] = pops.update(clusters_.source.broker(address), now_ms, now_ms - kReviveMs);
+    if (const Result<void>& updated = updates[address]; has_pop_timers && !updated) {
+      if (may_pass(updated.error())) return updated;
+      has_pop_timers = false;
+      warn_of_hidden_pops(mirror.plan(), updated.error().message);
+    }
+    return mirror.copy_offsets(pops, has_pop_timers && !choice_.with_retries);
+  });
   return {};
 }
 

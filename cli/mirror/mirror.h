@@ -46,6 +46,10 @@ class Mirror {
   using Plan = TopicMirror::Plan;
 
   Outcome note_leaderless_sources();
+  // Warns once per set about settings that the target lacks, and notes whether the set has pops.
+  void inspect_source(const Plan& plan);
+  void warn_of_hidden_pops(const Plan& plan, std::string_view why) const;
+  Outcome create_groups();
   std::expected<std::vector<Plan>, Failure> make_plans();
   Outcome add_group_topics(const TopicMap& all, TopicMap& chosen) const;
   std::expected<BrokerNode, Failure> target_of(const BrokerNode& source) const;
@@ -58,6 +62,11 @@ class Mirror {
   std::vector<BrokerNode> sources_, targets_;                           // the leaders
   std::map<std::pair<std::string, std::string>, TopicMirror> mirrors_;  // by topic and broker set
   std::set<std::string> source_sets_;                                   // all that were ever seen
+  struct Source {
+    bool has_pop_timers = false;  // it is RocketMQ 5, and its timers can be read
+    client::PopRecords pops{client::PopRecords::Depth::kAll};
+  };
+  std::map<std::string, Source> inspected_;  // by address
   std::vector<Error> errors_;
   std::size_t topics_ = 0;
   std::int64_t copied_ = 0;

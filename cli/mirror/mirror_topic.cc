@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "errors/cause.h"
+#include "protocol/group_topics.h"
 
 namespace gantry::cli {
 namespace {
@@ -48,6 +49,8 @@ Result<void> TopicMirror::prepare_topic() {
   protocol::TopicConfig config = existing.value_or(plan_.config);
   config.read_queue_nums = std::max(config.read_queue_nums, plan_.config.read_queue_nums);
   config.write_queue_nums = std::max(config.write_queue_nums, plan_.config.write_queue_nums);
+  // The mirror reads its copies to resume. RocketMQ 4 made dead-letter topics write-only.
+  if (!existing || protocol::is_dlq_topic(config.topic_name)) config.perm |= protocol::kPermRead;
   if (existing) return config == *existing ? Result<void>() : target().update_topic(config, "");
   config.perm |= protocol::kPermWrite;  // the source may be closed to producers by now
   const auto route = (*clusters_.source.name_server())->route(config.topic_name);
@@ -99,34 +102,64 @@ Result<std::int64_t> TopicMirror::copy_some() {
   return total;
 }
 
-Result<void> TopicMirror::copy_groups(const GroupMap& at_source, const GroupMap& at_target) {
+Result<void> TopicMirror::create_groups(const GroupMap& at_source, const GroupMap& at_target) {
   const auto names = source().groups_of_topic(plan_.config.topic_name);
   if (!names) return std::unexpected(names.error());
+  groups_.clear();
   for (const std::string& name : *names) {
     const auto group = at_source.find(name);
     if (group == at_source.end() || is_system_group(name)) continue;
     if (!has_group(at_target, name, plan_.to_set)) {
       GANTRY_TRY(target().update_group(as_request(group->second.config)));
     }
-    const auto online = target().consumers(name);
-    if (online) continue;
-    if (online.error().code != ErrorCode::kNotFound) return std::unexpected(online.error());
-    GANTRY_TRY(copy_offsets(name));
+    groups_.push_back(name);
   }
   return {};
 }
 
-Result<void> TopicMirror::copy_offsets(const std::string& group) {
+Result<void> TopicMirror::read_offsets() {
+  for (Queue& queue : queues_) queue.consumed.clear();
+  for (const std::string& group : groups_) {
+    const auto online = target().consumers(group);
+    if (online) continue;
+    if (online.error().code != ErrorCode::kNotFound) return std::unexpected(online.error());
+    for (Queue& queue : queues_) {
+      const auto there = source().consumer_offset(group, queue.mirror.from());
+      if (!there) return std::unexpected(there.error());
+      if (const std::optional<std::int64_t>& consumed = *there) queue.consumed[group] = *consumed;
+    }
+  }
+  return {};
+}
+
+Result<bool> TopicMirror::has_pop_retries(const std::string& group) {
+  const std::string& topic = plan_.config.topic_name;
+  for (const std::string& retries :
+       {protocol::pop_retry_topic(group, topic), protocol::pop_retry_topic_v2(group, topic)}) {
+    const protocol::MessageQueue queue{retries, plan_.from_set, 0};
+    const auto consumed = source().consumer_offset(group, queue);
+    if (!consumed || !*consumed) continue;  // there is no such topic
+    const auto end = source().max_offset(queue);
+    if (!end) return std::unexpected(end.error());
+    if (*consumed < *end) return true;
+  }
+  return false;
+}
+
+Result<void> TopicMirror::copy_offsets(const client::PopRecords& pops, bool waits_for_retries) {
   for (Queue& queue : queues_) {
-    const auto there = source().consumer_offset(group, queue.mirror.from());
-    if (!there) return std::unexpected(there.error());
-    const std::optional<std::int64_t>& consumed = *there;
-    if (!consumed) continue;
-    const auto wanted = queue.mirror.translate(*consumed);
-    if (!wanted) return std::unexpected(wanted.error());
-    const auto here = target().consumer_offset(group, queue.mirror.to());
-    if (!here) return std::unexpected(here.error());
-    if (*here < *wanted) GANTRY_TRY(target().set_offset(group, queue.mirror.to(), *wanted));
+    const protocol::MessageQueue& from = queue.mirror.from();
+    for (const auto& [group, consumed] : queue.consumed) {
+      const auto leased = pops.first_leased(from.topic, group, from.queue_id);
+      const auto wanted = queue.mirror.translate(std::min(consumed, leased.value_or(consumed)));
+      if (!wanted) return std::unexpected(wanted.error());
+      const auto here = target().consumer_offset(group, queue.mirror.to());
+      if (!here) return std::unexpected(here.error());
+      if (*here >= *wanted) continue;
+      const auto waits = waits_for_retries && *here ? has_pop_retries(group) : false;
+      if (!waits) return std::unexpected(waits.error());
+      if (!*waits) GANTRY_TRY(target().set_offset(group, queue.mirror.to(), *wanted));
+    }
   }
   return {};
 }

@@ -11,6 +11,7 @@
 
 #include "cli/common/group_data.h"
 #include "cli/mirror/mirror_queue.h"
+#include "client/pop_records.h"
 #include "protocol/topic_config.h"
 
 namespace gantry::cli {
@@ -36,25 +37,32 @@ class TopicMirror {
   bool caught_up() const;
   // Copies a few messages of each queue that is behind, and returns how many.
   Result<std::int64_t> copy_some();
-  // Creates the topic's groups, and moves those forward that have no consumer at the target.
-  // `at_source` and `at_target` are the groups that exist.
-  Result<void> copy_groups(const GroupMap& at_source, const GroupMap& at_target);
+  // Creates the topic's groups. `at_source` and `at_target` are the groups that exist.
+  Result<void> create_groups(const GroupMap& at_source, const GroupMap& at_target);
+  // Reads the source's offsets of those groups that have no consumer at the target.
+  Result<void> read_offsets();
+  // Moves those groups forward, but not past a message that is popped and unacknowledged. `pops`
+  // must have been updated since read_offsets(). With `waits_for_retries`, a group that has an
+  // offset keeps it while the source has POP retries for it.
+  Result<void> copy_offsets(const client::PopRecords& pops, bool waits_for_retries);
 
  private:
   struct Queue {
     QueueMirror mirror;
     std::int64_t source_end = 0;
+    std::map<std::string, std::int64_t> consumed{};  // at the source, by group
   };
 
   TopicMirror(MirroredClusters clusters, Plan plan);
   client::Broker source() const { return clusters_.source.broker(plan_.from_address); }
   client::Broker target() const { return clusters_.target.broker(plan_.to_address); }
   Result<void> prepare_topic();
-  Result<void> copy_offsets(const std::string& group);
+  Result<bool> has_pop_retries(const std::string& group);
 
   MirroredClusters clusters_;
   Plan plan_;
   std::vector<Queue> queues_;
+  std::vector<std::string> groups_;
 };
 
 }  // namespace gantry::cli

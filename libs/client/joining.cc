@@ -2,6 +2,7 @@
 #include "client/joining.h"
 
 #include <fmt/core.h>
+#include <strings.h>
 
 #include <algorithm>
 #include <array>
@@ -67,6 +68,10 @@ Names rules_of(const std::vector<protocol::AclInfo>& acls, const std::string& us
 
 }  // namespace
 
+bool is_true(std::string_view value) {
+  return value.size() == 4 && strncasecmp(value.data(), "true", value.size()) == 0;
+}
+
 Result<Settings> read_settings(Broker broker) {
   const auto text = broker.configuration();
   if (!text) return std::unexpected(text.error());
@@ -85,7 +90,7 @@ Settings missing_settings(const Settings& source, const Settings& target) {
     return found == of.end() ? std::string() : found->second;
   };
   const auto is_on = [&](const Settings& of, std::string_view key) {
-    return value(of, key) == "true";
+    return is_true(value(of, key));
   };
   Settings missing;
   for (const std::string key :

@@ -26,14 +26,14 @@ class Terminal:
         self.inside = ["nsenter", f"--target={holder.pid}", "--net", "--mount", f"--wd={self.context.work}"]
         return self
 
-    def start(self, command, ready):
+    def start(self, command, ready, seconds=60):
         """Returns the process when it has said `ready`. Its attribute `log` is the file with its output."""
         log = self.context.work / f"terminal-{len(self.context.processes)}.out"
         with open(log, "w") as out:
             process = subprocess.Popen([*self.inside, "bash", "-c", f"exec {command}"], stdout=out, stderr=out, **self._options())
         process.log = log
         self.context.processes.append(process)
-        until(f"{command} to say '{ready}'", lambda: ready in log.read_text() or process.poll() is not None, 60)
+        until(f"{command} to say '{ready}'", lambda: ready in log.read_text() or process.poll() is not None, seconds)
         assert process.poll() is None, log.read_text()
         return process
 

@@ -2,13 +2,14 @@
 """A RocketMQ cluster that Gantry brokers can join."""
 
 import json
+import re
 import signal
 import subprocess
 import time
 
 import request_codes
 from driver import install
-from driver.target import BROKER_MAIN, NAMESRV_MAIN, Apache, Process, java_command
+from driver.target import BROKER_MAIN, NAMESRV_MAIN, PROXY_MAIN, Apache, Process, java_command
 from harness.broker import create_topic, free_port, send_ext
 from harness.tool import gantry
 from harness.transactions import Producer
@@ -19,7 +20,8 @@ LEVELS = "messageDelayLevel=8s 1s 8s 8s 1h"
 
 
 class OldCluster:
-    def __init__(self, context, jars, *settings, brokers=("old-a",)):
+    def __init__(self, context, jars, *settings, brokers=("old-a",), proxy_port=None):
+        """With `proxy_port`, the broker runs as with --enable-proxy."""
         self.context, self.jars, self.processes, self.addresses = context, jars, {}, {}
         self.port = free_port()
         self.namesrv = f"127.0.0.1:{self.port}"
@@ -33,21 +35,26 @@ class OldCluster:
                 f"storePathRootDir={store} storePathCommitLog={store}/commitlog mappedFileSizeCommitLog=16777216 "
                 "waitTimeMillsInSendQueue=20000 osPageCacheBusyTimeOutMills=20000 cleanFileForciblyEnable=false"
             )
-            self._start(name, BROKER_MAIN, [*own.split(), LEVELS, *settings])
+            self._start(name, BROKER_MAIN, [*own.split(), LEVELS, *settings], proxy_port)
         for name in brokers:
             self._wait_for_boot(name)
             self.wait_for_registration(name)
 
-    def _start(self, name, main, settings):
+    def _start(self, name, main, settings, proxy_port=None):
         home = self.context.work / name
         home.mkdir(exist_ok=True)
-        command = java_command(install.jars(self.jars), home, main, settings, *Apache.broker_jvm)
+        command = java_command(install.jars("apache-proxy" if proxy_port else self.jars), home, main, settings, *Apache.broker_jvm)
+        if proxy_port:
+            *java, _, _, file = command
+            proxy = {"rocketMQClusterName": "DefaultCluster", "grpcServerPort": proxy_port, "remotingListenPort": free_port()}
+            (home / "proxy.json").write_text(json.dumps(proxy))
+            command = [*java, PROXY_MAIN, "-pm", "local", "-pc", home / "proxy.json", "-bc", file, "-n", self.namesrv]
         self.processes[name] = Process(command, home / "out", cwd=home)
         self.context.processes.append(self.processes[name].child)
 
     def _wait_for_boot(self, name):
         process = self.processes[name]
-        until(name, lambda: "boot success" in process.log.read_text() or not process.alive(), 240)
+        until(name, lambda: re.search("boot success|startup successfully", process.log.read_text()) or not process.alive(), 240)
         assert process.alive(), process.log.read_text()
 
     def wait_for_registration(self, name):
@@ -99,3 +106,48 @@ def send(client, topic, properties="", body=b"message"):
     answer = client.call(request_codes.SEND_MESSAGE, send_ext(topic, 0, properties), body)
     assert answer.code == 0, answer
     return answer.ext
+
+
+def commit(client, group, topic, offset):
+    assert client.call(request_codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {}, json.dumps({"groupName": group}).encode()).code == 0
+    header = {"consumerGroup": group, "topic": topic, "queueId": "0", "commitOffset": str(offset)}
+    client.call(request_codes.UPDATE_CONSUMER_OFFSET, header)
+
+
+def permissions(cluster, topic):
+    """By broker name, as the NameServer has them."""
+    with remoting.Connection(cluster.namesrv, 20) as names:
+        route = names.call(request_codes.GET_ROUTEINFO_BY_TOPIC, {"topic": topic}).body.decode()
+    return {name: int(perm) for name, perm in re.findall(r'"brokerName":"([^"]+)","perm":(\d+)', route)}
+
+
+class WireConsumer:
+    """A consumer that does only what the test tells it, and never answers a broker."""
+
+    def __init__(self, group, topic, kind="CONSUME_ACTIVELY"):
+        self.group, self.topic, self.kind, self.connections = group, topic, kind, []
+
+    @property
+    def connection(self):
+        return self.connections[-1]
+
+    def join(self, connection):
+        self.connections.append(connection)
+        consumer = {
+            "groupName": self.group,
+            "consumeType": self.kind,
+            "messageModel": "CLUSTERING",
+            "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
+            "subscriptionDataSet": [{"topic": self.topic, "subString": "*"}],
+        }
+        heartbeat = json.dumps({"clientID": f"{self.group}@1", "consumerDataSet": [consumer]}).encode()
+        assert connection.call(request_codes.HEART_BEAT, {}, heartbeat).code == 0
+        return self
+
+    def pull(self, *queues):
+        """From the broker that it has joined last."""
+        for queue in queues:
+            place = {"consumerGroup": self.group, "topic": self.topic, "queueId": str(queue), "queueOffset": "0"}
+            rest = {"maxMsgNums": "1", "sysFlag": "4", "commitOffset": "0", "suspendTimeoutMillis": "0", "subVersion": "0"}
+            answer = self.connection.call(request_codes.PULL_MESSAGE, place | rest | {"subscription": "*"})
+            assert answer.code in (0, 19), answer

@@ -13,18 +13,18 @@ from harness.broker import create_topic
 from harness.runner import test
 from harness.terminal import Terminal
 from harness.wait import until
-from migration.cluster import OldCluster
-from page import example
+from migration.cluster import OldCluster, permissions, send
 
 KEYS = 7
-SETTLE = "--settle=8"
+LAST = 0x7FFFFFFF  # the number of a message that the test sends itself
+SETTLE = "--settle=20s"  # the arrival of a broadcasting consumer takes a long poll of 15 s
 CHECKS = ("transactionCheckInterval=10000",)
 
 
 class Clients:
     """`numbers` has the message numbers by event and topic."""
 
-    def __init__(self, context, cluster, jars, topics):
+    def __init__(self, context, cluster, jars, topics, sends=True):
         self.topics, self.numbers = topics, collections.defaultdict(list)
         options = (
             f"-Duser.home={context.work}",
@@ -39,8 +39,9 @@ class Clients:
         context.processes.append(self.process)
         threading.Thread(target=self._read, daemon=True).start()
         until("the consumers", lambda: self.numbers["started", "-"], 120)
-        time.sleep(8)  # broadcast consumers get only what is sent after their first rebalance
-        print(file=self.process.stdin, flush=True)
+        if sends:
+            time.sleep(8)  # broadcast consumers get only what is sent after their first rebalance
+            print(file=self.process.stdin, flush=True)
 
     def _read(self):
         for words in map(str.split, self.process.stdout):
@@ -51,7 +52,7 @@ class Clients:
         """Until every topic has delivered a message that is sent a few seconds from now."""
         goals = {topic: len(self.numbers["sent", topic]) + 150 for topic in self.topics}
         for topic, goal in goals.items():
-            until(topic, lambda topic=topic, goal=goal: max(self.numbers["got", topic], default=0) > goal, 120)
+            until(topic, lambda topic=topic, goal=goal: any(goal < got < LAST for got in self.numbers["got", topic]), 120)
 
     def stop_and_check(self):
         print(file=self.process.stdin, flush=True)
@@ -61,7 +62,7 @@ class Clients:
             print(f"{topic}: {len(sent)} sent, {len(got) - len(set(got))} repeated, {len(self.numbers['failed', topic])} failed")
             assert topic == "ordered" or not self.numbers["failed", topic]
         for key in range(KEYS):
-            firsts = [number for number in dict.fromkeys(self.numbers["got", "ordered"]) if number % KEYS == key]
+            firsts = [number for number in dict.fromkeys(self.numbers["got", "ordered"]) if number % KEYS == key and number != LAST]
             assert firsts == sorted(firsts), f"key {key} lost its order"
 
 
@@ -86,14 +87,17 @@ def migrate_under_load(context, servers, client_jars, *more_topics):
     clients.wait_for_traffic()
     new = [old.add_gantry(name, *CHECKS) for name in ("new-a", "new-b")]
     terminal = Terminal(context, NAMESRV_ADDR=old.namesrv)
-    copy, switch, status, finish = example("docs/start/from-rocketmq.md", "migrate copy").splitlines()
+    copy, switch, status, finish = (f"gantry migrate {step}" for step in ("copy", "switch", "status", "finish"))
     terminal.run(copy)
     assert "created" not in terminal.run(copy) and not any(map(stored, new))
     assert "group ordered consumes it in order" in terminal.run(switch, status=1)
 
-    # The ordered consumer is behind, so the first run cannot finish.
+    # The ordered consumer stalls while its topic is paused, so the first run cannot finish.
+    first = terminal.start(f"{switch} --keep-order {SETTLE} --wait 4", "Waiting for the producers", 120)
     (context.work / "stall").touch()
-    assert "of group ordered" in terminal.run(f"{switch} --keep-order {SETTLE} --wait 4", status=1)
+    with old.connect() as client:
+        send(client, "ordered", body=b"%d" % LAST)  # in case its producer has stopped already
+    assert first.wait(120) == 1 and "of group ordered" in first.log.read_text(), first.log.read_text()
     assert "other direction" in old.tool("migrate", "back", "--keep-order", status=1).stderr
     terminal.run(finish, status=1)
     (context.work / "stall").unlink()
@@ -102,10 +106,10 @@ def migrate_under_load(context, servers, client_jars, *more_topics):
     assert all(map(stored, new))
 
     old.tool("migrate", "back", "--keep-order", SETTLE)
-    until("Gantry to drain", lambda: old.status("--back", "--ignore=broadcast")["drained"], 180)
+    until("Gantry to drain", lambda: old.status("--back", "--ignore=kind:broadcast")["drained"], 180)
     terminal.run(f"{switch} --keep-order {SETTLE}\n{switch}")
-    until("RocketMQ to drain", lambda: old.status("--ignore=broadcast")["drained"], 240)
-    terminal.run(f"{finish} --ignore broadcast {SETTLE}")
+    until("RocketMQ to drain", lambda: old.status("--ignore=kind:broadcast")["drained"], 240)
+    terminal.run(f"{finish} --ignore kind:broadcast {SETTLE}")
     for name in old.addresses:
         old.stop(name)
     until("the next step", lambda: "replace NameServer" in terminal.attempt(status).stdout)
@@ -124,3 +128,56 @@ def release_4(context):
 @test("migrate.under-load-from-5.5")
 def release_5(context):
     migrate_under_load(context, "apache", "java5", "timer", "pop")
+
+
+@test("migrate.both-consumers-of-a-group-keep-their-share")
+def load_stays_spread(context):
+    old = OldCluster(context, "apache")
+    topics = ("shared", "shared-timer", "shared-delay")
+    with old.connect() as client:
+        for topic in topics:
+            create_topic(client, topic, 4)
+        send(client, "shared-timer", "TIMER_DELAY_SEC\x013600\2")
+        send(client, "shared-delay", "DELAY\x015\2")
+    clients = Clients(context, old, "java5", topics)
+    clients.wait_for_traffic()
+    old.add_gantry("new-a")
+    old.tool("migrate", "switch", SETTLE)
+    assert [permissions(old, topic)["old-a"] for topic in topics] == [0, 4, 4]
+
+    def is_spread(topic):
+        latest = set(sorted(clients.numbers["got", topic])[-200:])
+        return 50 <= len(latest.intersection(clients.numbers["second", topic])) <= 150
+
+    clients.wait_for_traffic()
+    for topic in topics:
+        until(f"both consumers of {topic}", lambda topic=topic: is_spread(topic), 90)
+
+    # A producer that names its queue still reaches the closed topic.
+    with old.connect() as client:
+        send(client, "shared", body=b"%d" % LAST)
+    until("the advice", lambda: "reopens" in json.dumps(old.status()))
+    assert "reopened topic shared" in old.tool("migrate", "switch", SETTLE).stderr
+    until("the late message", lambda: LAST in clients.numbers["got", "shared"], 90)
+    until("the topic to close", lambda: old.tool("migrate", "switch", "--settle=4s") and permissions(old, "shared")["old-a"] == 0)
+    old.tool("migrate", "back", SETTLE)
+    assert permissions(old, "shared")["old-a"] == 6
+    clients.wait_for_traffic()
+    clients.stop_and_check()
+
+
+@test("migrate.a-broadcasting-consumer-stops-after-the-switch")
+def broadcast(context):
+    old = OldCluster(context, "apache")
+    with old.connect() as client:
+        create_topic(client, "broadcast", 1)
+    first = Clients(context, old, "java5", ("broadcast",), sends=False)
+    until("the consumer", lambda: "broadcast" in [one["kind"] for one in old.status()["brokers"]["old-a"]])
+    new = old.add_gantry("new-a")
+    old.tool("migrate", "switch", "--settle=30s")
+    first.process.terminate()
+    first.process.wait(60)
+    with new.connect() as client:
+        send(client, "broadcast", body=b"1")
+    second = Clients(context, old, "java5", ("broadcast",), sends=False)
+    until("the message", lambda: second.numbers["got", "broadcast"] == [1], 60)

@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """What `gantry migrate` reports, copies and refuses, and the takeover of a 4.9 store."""
 
-import json
 import os
+import subprocess
 import time
 
 import request_codes
 from driver.target import ADMIN, SECURED, USERS
 from harness.broker import create_topic, read_queue, send_ext
 from harness.runner import test
+from harness.tool import command
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
 from migration.cluster import BILLING, OldCluster, send
@@ -43,6 +44,8 @@ def holdings(context):
         assert client.call(request_codes.UPDATE_AND_GET_GROUP_FORBIDDEN, banned | {"readable": "false"}).code == 0
     held = ONE_OF_EACH | {"unread": 1, "timers": 1, "unacknowledged": 1, "pop-records": 1}
     wait_for_holdings(old, held)
+    advised = {one["kind"] for one in old.status()["brokers"]["old-a"] if one["remedy"]}
+    assert advised == {"writable", "lag", "retries", "dead-letters", "unread"}, advised
 
     assert "no Gantry broker" in old.tool("migrate", "switch", status=1).stderr
     new = old.add_gantry("new-a")
@@ -52,9 +55,9 @@ def holdings(context):
         assert client.call(request_codes.QUERY_CONSUMER_OFFSET, BILLING | {"setZeroIfNotFound": "false"}).ext["offset"] == "0"
         assert b'"readable":false' in client.call(request_codes.UPDATE_AND_GET_GROUP_FORBIDDEN, banned).body
     for kind in held:
-        others = (f"--ignore={other}" for other in held if other != kind)
+        others = (f"--ignore=kind:{other}" for other in held if other != kind)
         assert f"not drained: {kind}" in old.tool("migrate", "finish", *others, status=1).stderr
-    old.tool("migrate", "finish", "--settle=1", *(f"--ignore={kind}" for kind in held))
+    old.tool("migrate", "finish", "--settle=1", *(f"--ignore=kind:{kind}" for kind in held))
 
     old.tool("topic", "create", "newer", "--broker", "new-a")
     old.tool("migrate", "back", "--settle=1")
@@ -72,23 +75,18 @@ def changes(context):
         send(client, "orders")
         old.tool("migrate", "copy")
         create_topic(client, "orders", 8)
-        # This consumer neither commits nor responds.
-        consumer = {
-            "groupName": "slow",
-            "consumeType": "CONSUME_PASSIVELY",
-            "messageModel": "CLUSTERING",
-            "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
-            "subscriptionDataSet": [{"topic": "orders", "subString": "*"}],
-        }
-        heartbeat = json.dumps({"clientID": "slow", "consumerDataSet": [consumer]}).encode()
-        assert client.call(request_codes.HEART_BEAT, {}, heartbeat).code == 0
-        said = old.tool("migrate", "switch", "--keep-order", "--settle=1", "--wait=0", status=1).stderr
-        assert "does not say whether" in said and "lag 1 in orders of group slow" in said, said
+        assert old.status()["next"] == "gantry migrate switch"
+        # A producer with an old route keeps sending, so the ordered topic stays paused.
+        switch = command(old.namesrv, "migrate", "switch", "--keep-order", "--ordered=orders", "--ignore=unread")
+        with subprocess.Popen([*switch, "--settle=8s", "--wait=0"], stderr=subprocess.PIPE, text=True) as running:
+            while running.poll() is None:
+                send(client, "orders")
+            assert "a producer still sends to the old queues of orders" in running.stderr.read()
         assert b'"writeQueueNums":8' in of_new.call(request_codes.GET_TOPIC_CONFIG, {"topic": "orders"}).body
     new.stop()
     old.add_gantry("new-b")
     assert "writable nowhere" in old.tool("migrate", "switch").stderr
-    assert "writable-nowhere" in old.tool("migrate", "finish", "--ignore=lag", "--ignore=unread", status=1).stderr
+    assert "writable-nowhere" in old.tool("migrate", "finish", "--ignore=unread", status=1).stderr
     old.stop("old-a")
     until("the refusal", lambda: "no broker to drain" in old.tool("migrate", "finish", status=None).stderr)
 

@@ -10,6 +10,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 /**
  * A producer and a consumer for each topic of the arguments, which is named after its kind of messages. Prints "sent", "failed"
  * and "got" with the topic and the message's number. The first line on stdin starts the producers, and the second stops them.
+ * A topic named shared* has two consumers, and the second also prints "second".
  */
 public class MigrationLoad {
     static final int KEYS = 7;
@@ -28,7 +29,10 @@ public class MigrationLoad {
             }
         });
         producer.start();
-        for (String topic : topics) consume(topic);
+        for (String topic : topics) {
+            consume(topic, null);
+            if (topic.startsWith("shared")) consume(topic, "second");
+        }
         System.out.println("started - 0");
         System.in.read();
         for (String topic : topics) new Thread(() -> produce(producer, topic)).start();
@@ -76,9 +80,11 @@ public class MigrationLoad {
         for (MessageExt message : messages) System.out.println("got " + topic + " " + number(message));
     }
 
-    static void consume(String topic) throws Exception {
+    static void consume(String topic, String instance) throws Exception {
         DefaultMQPushConsumer consumer = configured(new DefaultMQPushConsumer(topic));
         consumer.subscribe(topic, "*");
+        if (instance != null) consumer.setInstanceName(instance);
+        Runtime.getRuntime().addShutdownHook(new Thread(consumer::shutdown));
         // By reflection, because these differ between releases 4 and 5.
         if (topic.equals("pop")) consumer.getClass().getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
         if (topic.equals("broadcast")) {
@@ -97,6 +103,7 @@ public class MigrationLoad {
                 if (!topic.equals("broadcast") && first.getReconsumeTimes() == 0 && number(first) % 10 == 3) {
                     return ConsumeConcurrentlyStatus.RECONSUME_LATER;
                 }
+                if (instance != null) System.out.println(instance + " " + topic + " " + number(first));
                 print(topic, messages);
                 return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
             });

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/migrate/arrivals.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "cli/common/wait.h"
+#include "client/messages_left.h"
+#include "protocol/consumer_running_info.h"
+#include "protocol/request_fields.h"
+#include "protocol/request_headers.h"
+
+namespace gantry::cli {
+namespace {
+
+using MemberIds = client::Names;
+
+constexpr std::string_view kProxyAdvice =
+    " (a broker with --enable-proxy sends gRPC clients to its own gRPC port on every host; move "
+    "them to a proxy in cluster mode first)";
+
+MemberIds ids_of(const protocol::ConsumerConnection& members) {
+  MemberIds ids;
+  for (const auto& member : members.connection_set) ids.insert(member.client_id);
+  return ids;
+}
+
+// One look at the clients. It reads the ends of each target's queues once.
+class ArrivalSurvey {
+ public:
+  ArrivalSurvey(Migration& migration, const client::Names& topics)
+      : migration_(migration), topics_(topics) {}
+
+  // `known_broadcasters` are members of an earlier look. They must not stop before they arrive.
+  Result<std::optional<std::string>> check_group(const std::string& group,
+                                                 const client::Names& topics_with_offsets,
+                                                 MemberIds& known_broadcasters) {
+    MemberIds all = known_broadcasters;
+    client::Names subscribed;
+    bool broadcasts = !known_broadcasters.empty();
+    std::map<std::string, MemberIds> connected;
+    for (const auto* side : {&migration_.sources, &migration_.targets}) {
+      for (const MigrationSet& set : *side) {
+        const auto members = migration_.broker(set).consumers(group);
+        if (!members && members.error().code == ErrorCode::kNotFound) continue;
+        if (!members) return std::unexpected(members.error());
+        all.merge(MemberIds(connected[set.name] = ids_of(*members)));
+        broadcasts |= members->message_model == protocol::MessageModel::kBroadcasting;
+        for (const auto& [topic, filter] : members->subscription_table) subscribed.insert(topic);
+      }
+    }
+    if (broadcasts) known_broadcasters = all;
+    if (broadcasts && subscribed.empty()) return "its broadcasting consumers have stopped";
+    // A consumer that assigns its queues by hand may name no subscription.
+    for (const std::string& topic : subscribed.empty() ? topics_with_offsets : subscribed) {
+      for (const MigrationSet& target : migration_.targets) {
+        if (!is_read_at(target, topic) || target.is_bound(group, topic)) continue;
+        GroupAtTarget facts{target.name, topic, !all.empty(), broadcasts, all.size()};
+        std::ranges::set_difference(all, connected[target.name],
+                                    std::back_inserter(facts.unconnected));
+        GANTRY_TRY(add_progress(target, group, facts));
+        if (broadcasts && !absence_of(facts)) add_own_offsets(target, group, all, facts);
+        if (auto absence = absence_of(facts)) return absence;
+      }
+    }
+    return std::nullopt;
+  }
+
+  // A gRPC producer is in one group for each of its topics, which has the topic's name.
+  Result<void> check_producers(Absences& absences) {
+    for (const MigrationSet& source : migration_.sources) {
+      const auto at_source = migration_.grpc_producers(source);
+      if (!at_source) return std::unexpected(at_source.error());
+      if (at_source->empty() || source.is_gantry) continue;
+      for (const MigrationSet& target : migration_.targets) {
+        auto at_target = migration_.grpc_producers(target);
+        if (!at_target) return std::unexpected(at_target.error());
+        for (const auto& [topic, id] : *at_source) {
+          if (!is_read_at(target, topic) || at_target->contains({topic, id}) ||
+              migration_.ignores(Subject::kGroup, topic))
+            continue;
+          absences[ignore_option(Subject::kGroup, topic)] = fmt::format(
+              "producers of {}: {} is not connected to {}{}", topic, id, target.name, kProxyAdvice);
+        }
+      }
+    }
+    return {};
+  }
+
+ private:
+  bool is_read_at(const MigrationSet& target, const std::string& topic) const {
+    const protocol::TopicConfig* const config = target.find_topic(topic);
+    return topics_.contains(topic) && config != nullptr && is_readable(*config);
+  }
+
+  Result<void> add_progress(const MigrationSet& target, const std::string& group,
+                            GroupAtTarget& facts) {
+    auto [known, is_new] = ends_.try_emplace({target.name, facts.topic});
+    if (is_new) {
+      auto read = client::read_queue_ends(migration_.context.connections(), target, facts.topic);
+      if (!read) return std::unexpected(read.error());
+      known->second = *std::move(read);
+    }
+    facts.backlog = client::count_unconsumed(target, facts.topic, group, known->second);
+    facts.has_consumed =
+        facts.backlog < client::count_unconsumed(target, facts.topic, {}, known->second);
+    if (!facts.is_online || !target.is_gantry) return {};
+    const protocol::ConsumeStatsHeader wanted{
+        .group = group, .topic = facts.topic, .topics = {}, .with_readers = true};
+    const auto answer = migration_.broker(target).ask(
+        make_request(protocol::RequestCode::kGetConsumeStats, wanted));
+    if (!answer) return std::unexpected(answer.error());
+    const auto stats = protocol::ConsumeStats::from_json(answer->body);
+    if (!stats) return std::unexpected(stats.error());
+    std::vector<std::int32_t> readers;
+    for (const auto& [queue, entry] : stats->offset_table) {
+      if (entry.readers) readers.push_back(*entry.readers);
+    }
+    if (!readers.empty()) facts.readers = std::move(readers);
+    return {};
+  }
+
+  // A Java consumer stores its offset for an empty queue when its first long poll ends.
+  void add_own_offsets(const MigrationSet& target, const std::string& group,
+                       const MemberIds& members, GroupAtTarget& facts) {
+    for (const std::string& id : members) {
+      const auto report = migration_.report_of(target, group, id);
+      const auto lacks_offset = [&](const auto& held) {
+        return held.first.topic == facts.topic && held.first.broker_name == target.name &&
+               held.second.commit_offset < 0;
+      };
+      if (report && std::ranges::any_of(report->queues, lacks_offset))
+        facts.without_offsets.push_back(id);
+    }
+  }
+
+  Migration& migration_;
+  const client::Names& topics_;
+  std::map<std::pair<std::string, std::string>, client::QueueEnds> ends_;  // by set and topic
+};
+
+}  // namespace
+
+std::optional<std::string> absence_of(const GroupAtTarget& group) {
+  if (!group.unconnected.empty()) {
+    const std::string& id = group.unconnected.front();
+    return fmt::format("{} is not connected to {}{}", id, group.set,
+                       is_grpc_client(id) ? kProxyAdvice : "");
+  }
+  if (group.readers) {
+    const auto needed = static_cast<std::int32_t>(group.broadcasts ? group.members : 1);
+    const auto unread =
+        std::ranges::count_if(*group.readers, [&](std::int32_t count) { return count < needed; });
+    if (unread > 0) {
+      return fmt::format("{} {} of the {} queues of {} on {}; are its queues assigned by hand?",
+                         group.broadcasts ? "not every consumer reads" : "no consumer reads",
+                         unread, group.readers->size(), group.topic, group.set);
+    }
+  }
+  if (!group.without_offsets.empty()) {
+    return fmt::format("{} has stored no offset for {} on {} yet", group.without_offsets.front(),
+                       group.topic, group.set);
+  }
+  if (group.readers || group.broadcasts || group.has_consumed || group.backlog == 0)
+    return std::nullopt;
+  return fmt::format("it has consumed none of the {} messages of {} on {}{}", group.backlog,
+                     group.topic, group.set, group.is_online ? "" : ", and is offline");
+}
+
+Result<Absences> await_arrivals(Migration& migration, const client::Names& topics,
+                                std::chrono::milliseconds patience) {
+  struct Expected {
+    client::Names topics_with_offsets;
+    MemberIds broadcasters;
+  };
+  std::map<std::string, Expected> expected;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [group, members] : source.online) expected[group];
+    for (const auto& [key, offsets] : source.offsets) {
+      if (topics.contains(key.first) && source.groups.groups.contains(key.second))
+        expected[key.second].topics_with_offsets.insert(key.first);
+    }
+  }
+  std::erase_if(expected,
+                [&](const auto& group) { return migration.ignores(Subject::kGroup, group.first); });
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (bool is_first = true;; is_first = false) {
+    ArrivalSurvey survey(migration, topics);
+    Absences absences;
+    for (auto& [group, known] : std::exchange(expected, {})) {
+      const auto absence = survey.check_group(group, known.topics_with_offsets, known.broadcasters);
+      if (!absence) return std::unexpected(absence.error());
+      if (!*absence) continue;
+      absences[ignore_option(Subject::kGroup, group)] =
+          fmt::format("group {}: {}", group, absence->value_or(""));
+      expected[group] = std::move(known);
+    }
+    GANTRY_TRY(survey.check_producers(absences));
+    if (absences.empty() || std::chrono::steady_clock::now() >= deadline) return absences;
+    if (is_first) migration.say("Waiting for clients to reach the new queues.");
+    GANTRY_TRY(migration.pause(std::chrono::seconds(1)));
+    for (MigrationSet& target : migration.targets) GANTRY_TRY(migration.refresh_offsets(target));
+  }
+}
+
+Result<void> require_arrivals(Migration& migration, const client::Names& topics,
+                              std::chrono::milliseconds patience) {
+  const auto absences = await_arrivals(migration, topics, patience);
+  if (!absences) return std::unexpected(absences.error());
+  if (absences->empty()) return {};
+  return migration_refused(fmt::format(
+      "these clients have not reached the new brokers: {}. Fix them, or go on with {}",
+      fmt::join(std::views::values(*absences), "; "), fmt::join(std::views::keys(*absences), " ")));
+}
+
+client::Names moved_topics(const Migration& migration) {
+  client::Names moved;
+  for (const MigrationSet& target : migration.targets) {
+    for (const auto& [name, topic] : target.topics) {
+      if (is_writable(topic) && !is_held(topic) && !migration.ignores(Subject::kTopic, name))
+        moved.insert(name);
+    }
+  }
+  return moved;
+}
+
+BroadcastGroups find_broadcast_groups(const Migration& migration) {
+  BroadcastGroups found;
+  client::Names active;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [key, offsets] : source.offsets) active.insert(key.second);
+    for (const auto& [group, members] : source.online) {
+      active.insert(group);
+      if (members.message_model == protocol::MessageModel::kBroadcasting)
+        found.online.insert(group);
+    }
+  }
+  if (migration.ignores(Subject::kKind, kStoppedKind)) return found;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [group, config] : source.groups.groups) {
+      if (!active.contains(group) && config.consume_broadcast_enable &&
+          !migration.ignores(Subject::kGroup, group))
+        found.stopped.insert(group);
+    }
+  }
+  return found;
+}
+
+}  // namespace gantry::cli

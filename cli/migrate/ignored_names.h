@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values of `gantry migrate --ignore`. Each is a name, or a name with its subject, such as
+// `group:orders`.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace gantry::cli {
+
+enum class Subject : std::uint8_t { kKind, kTopic, kGroup, kUser, kSetting };
+
+struct IgnoredNames {
+  bool has(Subject subject, std::string_view name) const;
+
+  using Exists = std::function<bool(Subject, const std::string& name)>;
+  // Fails for a name without a subject that fits several.
+  Result<void> check_unambiguous(const Exists& exists) const;
+  std::vector<std::string> unknown(const Exists& exists) const;
+
+  std::vector<std::string> values;
+};
+
+// "--ignore group:orders"
+std::string ignore_option(Subject subject, std::string_view name);
+
+}  // namespace gantry::cli

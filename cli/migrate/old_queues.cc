@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/migrate/old_queues.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "cli/migrate/arrivals.h"
+#include "protocol/group_topics.h"
+
+namespace gantry::cli {
+namespace {
+
+// The topics that several consumers of one group share, with the most of them.
+SlowTopics shared_topics(const Migration& migration) {
+  SlowTopics shared;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [group, members] : source.online) {
+      const std::size_t count = members.connection_set.size();
+      if (count < 2 || members.message_model != protocol::MessageModel::kClustering) continue;
+      for (const auto& [topic, filter] : members.subscription_table) {
+        if (source.topics.contains(topic)) shared[topic] = std::max(shared[topic], count);
+      }
+    }
+  }
+  return shared;
+}
+
+client::Names open_shared_topics(const Migration& migration, const MigrationSet& source) {
+  const client::Names moved = moved_topics(migration);
+  client::Names open;
+  for (const auto& [topic, consumers] : shared_topics(migration)) {
+    const protocol::TopicConfig* const config = source.find_topic(topic);
+    if (config != nullptr && config->perm == protocol::kPermRead && moved.contains(topic))
+      open.insert(topic);
+  }
+  return open;
+}
+
+Result<void> reopen_if_needed(const Migration& migration, MigrationSet& source) {
+  std::vector<protocol::TopicConfig*> closed;
+  for (const std::string& topic : moved_topics(migration)) {
+    const auto found = source.topics.find(topic);
+    if (found != source.topics.end() && is_closed(found->second)) closed.push_back(&found->second);
+  }
+  if (closed.empty()) return {};
+  const auto holdings = find_holdings(migration, source);
+  if (!holdings) return std::unexpected(holdings.error());
+  for (protocol::TopicConfig* const topic : closed) {
+    const auto waits_there = [&](const Holding& holding) {
+      return holding.obstacle == Holding::Obstacle::kUnreadable &&
+             protocol::popped_topic(holding.group, holding.topic) == topic->topic_name &&
+             !holding.is_ignored(migration.options.ignored);
+    };
+    if (std::ranges::none_of(holdings->items, waits_there)) continue;
+    GANTRY_TRY(set_permission(migration.broker(source), *topic, protocol::kPermRead));
+    migration.say(fmt::format("{}: reopened topic {}, which has messages to consume", source.name,
+                              topic->topic_name));
+  }
+  return {};
+}
+
+// A topic of one source that may be closed soon.
+struct DrainingTopic {
+  std::optional<std::int64_t> stored;  // Holdings::stored at the last look
+};
+using DrainingTopics = std::map<std::string, DrainingTopic>;
+
+// Closes the topics that are drained and have got no message since the last look.
+Result<void> close_still_topics(const Migration& migration, MigrationSet& source,
+                                DrainingTopics& draining) {
+  GANTRY_TRY(migration.refresh_offsets(source));
+  const auto holdings = find_holdings(migration, source);
+  if (!holdings) return std::unexpected(holdings.error());
+  const AwaitedTopics awaited = find_awaited_topics(migration, source, *holdings);
+  for (auto& [topic, earlier] : std::exchange(draining, {})) {
+    const Drain drain = drain_of(topic, *holdings, awaited, migration.options.ignored);
+    if (drain == Drain::kSlow) continue;
+    Holdings now;
+    GANTRY_TRY(add_backlog(migration, source, topic, now));
+    if (drain == Drain::kSoon || earlier.stored != now.stored) {
+      draining[topic].stored = now.stored;
+      continue;
+    }
+    GANTRY_TRY(set_permission(migration.broker(source), source.topics.at(topic), 0));
+    migration.say(fmt::format("{}: closed the drained topic {}", source.name, topic));
+  }
+  return {};
+}
+
+}  // namespace
+
+Drain drain_of(const std::string& topic, const Holdings& holdings, const AwaitedTopics& awaited,
+               const IgnoredNames& ignored) {
+  using enum Holding::Kind;
+  if (awaited.may_include(topic)) return Drain::kSlow;
+  Drain drain = Drain::kDone;
+  for (const Holding& holding : holdings.items) {
+    // POP consumers get their retries only together with the topic.
+    const bool is_pop_retry =
+        protocol::is_retry_topic(holding.topic) &&
+        (holding.topic.ends_with('_' + topic) || holding.topic.ends_with('+' + topic));
+    const bool is_of_any_topic = holding.topic.empty() || holding.kind == kUncounted;
+    if (holding.topic != topic && !is_pop_retry && !is_of_any_topic) continue;
+    const bool has_obstacle = holding.obstacle != Holding::Obstacle::kNone;
+    if (has_obstacle && holding.is_ignored(ignored)) continue;
+    if (has_obstacle || holding.kind == kTimers || holding.kind == kBroadcast ||
+        holding.kind == kUncounted)
+      return Drain::kSlow;
+    if (holding.kind != kTransactions && holding.kind != kProxyClients) drain = Drain::kSoon;
+  }
+  return drain;
+}
+
+// With this many, a consumer that has all old queues still gets half as many new ones as the
+// others.
+std::int32_t queues_beside_old_ones(std::int32_t old_queues, std::size_t consumers) {
+  constexpr std::int64_t kQueuesMax = 256;
+  const std::int64_t wanted = 2 * std::int64_t{old_queues} * static_cast<std::int64_t>(consumers);
+  return std::max(old_queues, static_cast<std::int32_t>(std::min(wanted, kQueuesMax)));
+}
+
+Result<SlowTopics> find_slow_topics(const Migration& migration) {
+  SlowTopics shared = shared_topics(migration), slow;
+  for (const MigrationSet& source : migration.sources) {
+    if (shared.empty()) break;
+    const auto holdings = find_holdings(migration, source);
+    if (!holdings) return std::unexpected(holdings.error());
+    const AwaitedTopics awaited = find_awaited_topics(migration, source, *holdings);
+    for (const auto& [topic, consumers] : shared) {
+      if (source.topics.contains(topic) &&
+          drain_of(topic, *holdings, awaited, migration.options.ignored) == Drain::kSlow)
+        slow[topic] = consumers;
+    }
+  }
+  return slow;
+}
+
+bool has_topic_to_close(const Migration& migration, const MigrationSet& source,
+                        const Holdings& holdings) {
+  const client::Names open = open_shared_topics(migration, source);
+  if (open.empty()) return false;
+  const AwaitedTopics awaited = find_awaited_topics(migration, source, holdings);
+  return std::ranges::any_of(open, [&](const std::string& topic) {
+    return drain_of(topic, holdings, awaited, migration.options.ignored) == Drain::kDone;
+  });
+}
+
+Result<void> close_drained_topics(Migration& migration, bool has_just_switched) {
+  constexpr int kLooks = 5;
+  std::map<MigrationSet*, DrainingTopics> draining;
+  for (MigrationSet& source : migration.sources) {
+    GANTRY_TRY(migration.refresh_offsets(source));
+    GANTRY_TRY(reopen_if_needed(migration, source));
+    for (const std::string& topic : open_shared_topics(migration, source)) draining[&source][topic];
+  }
+  if (!draining.empty() && has_just_switched)
+    GANTRY_TRY(migration.settle("for producers to leave the old queues"));
+  for (int look = 0; look < kLooks && !draining.empty(); ++look) {
+    if (look > 0) GANTRY_TRY(migration.pause(migration.options.settle / (kLooks - 1)));
+    for (auto& [source, topics] : draining)
+      GANTRY_TRY(close_still_topics(migration, *source, topics));
+    std::erase_if(draining, [](const auto& source) { return source.second.empty(); });
+  }
+  return {};
+}
+
+}  // namespace gantry::cli

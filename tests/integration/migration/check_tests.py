@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each step of `gantry migrate` checks the clients, and changes nothing that it cannot complete."""
+
+import json
+import re
+
+import request_codes
+from harness.broker import create_topic, free_port
+from harness.runner import test
+from harness.terminal import Terminal
+from harness.tool import gantry
+from harness.wait import until
+from migration.cluster import OldCluster, WireConsumer, commit, permissions, send
+from page import example, missing_lines
+from rpc.agent import Agent
+
+
+def refusal(old, *words):
+    return old.tool("migrate", *words, "--settle=1s", status=1).stderr
+
+
+@test("migrate.names-the-groups-that-have-not-arrived")
+def arrivals(context):
+    old = OldCluster(context, "apache")
+    with old.connect() as client:
+        create_topic(client, "orders", 2)
+        send(client, "orders")
+        for group in ("billing", "orders"):
+            commit(client, group, "orders", 1)
+    old.tool("group", "create", "cache")
+    new = old.add_gantry("new-a")
+    billing = WireConsumer("billing", "orders").join(old.connect())
+
+    assert "--ignore topic:orders or --ignore group:orders" in refusal(old, "switch", "--ignore=orders")
+    assert "no consumers and no offsets: cache" in refusal(old, "switch")
+    assert permissions(old, "orders") == {"old-a": 6}
+    assert "these groups broadcast, or may: cache" in old.tool("migrate", "copy").stderr
+    switch = ("switch", "--ignore=group:cache")
+    assert "group billing: billing@1 is not connected to new-a" in refusal(old, *switch)
+    billing.join(new.connect()).pull(0)
+    assert "no consumer reads 1 of the 2 queues of orders on new-a" in refusal(old, *switch)
+    assert permissions(old, "orders") == {"old-a": 6, "new-a": 4}
+    billing.pull(1)
+    old.tool("migrate", *switch)
+
+    # The connection to the new set breaks, and the stopped group misses a message.
+    billing.connection.close()
+    with new.connect() as client:
+        send(client, "orders")
+    until("both groups", lambda: len(old.status()["notArrived"]) == 2)
+    said = refusal(old, "finish")
+    assert "billing@1 is not connected" in said and "group orders: it has consumed none of the 1 messages" in said, said
+    assert "ambiguous" in refusal(old, "finish", "--ignore=orders")
+    billing.join(new.connect()).pull(0, 1)
+    old.tool("migrate", "finish", "--settle=1s", "--ignore=group:orders")
+
+
+@test("migrate.checks-ordered-topics-before-it-pauses-them")
+def ordered(context):
+    old = OldCluster(context, "apache")
+    with old.connect() as client:
+        for topic in ("accounts", "plain"):
+            create_topic(client, topic, 1)
+            send(client, topic)
+        commit(client, "live", "accounts", 1)
+        commit(client, "forgotten", "accounts", 0)
+    new = old.add_gantry("new-a")
+    silent = WireConsumer("silent", "plain", "CONSUME_PASSIVELY").join(old.connect())
+    switch = ("switch", "--keep-order", "--ordered=accounts")
+    assert "plain (group silent does not say whether it consumes in order)" in refusal(old, *switch)
+    switch += ("--unordered=plain",)
+    assert "lag 1 in accounts of group forgotten (no consumer" in refusal(old, *switch)
+    assert permissions(old, "accounts") == permissions(old, "plain") == {"old-a": 6}
+
+    old.tool("migrate", "copy")
+    silent.join(new.connect()).pull(0)
+    old.tool("migrate", *switch, "--ignore=forgotten", "--settle=1s")
+    for topic in ("accounts", "plain"):
+        until(topic, lambda topic=topic: permissions(old, topic) == {"old-a": 4, "new-a": 6})
+
+
+@test("migrate.the-manuals-transcript")
+def transcript(context):
+    old = OldCluster(context, "apache")
+    old.tool("topic", "create", "payments", "--queues=1", "--type=FIFO")
+    with old.connect() as client:
+        create_topic(client, "orders", 1)
+        position = str(int(send(client, "orders")["msgId"][-16:], 16))
+        commit(client, "billing", "orders", 1)
+        commit(client, "ledger", "payments", 0)
+        failed = {"offset": position, "group": "billing", "delayLevel": "-1", "maxReconsumeTimes": "16", "unitMode": "false"}
+        assert client.call(request_codes.CONSUMER_SEND_MSG_BACK, failed | {"originTopic": "orders"}).code == 0
+    new = old.add_gantry("new-a")
+    terminal = Terminal(context, NAMESRV_ADDR=old.namesrv)
+    session = example("docs/start/from-rocketmq.md", "$ gantry migrate copy")
+    for command, shown in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", session, re.M):
+        if "finish" in command:  # billing consumes what was resent
+            for connection in (old.connect(), new.connect()):
+                with connection as client:
+                    for topic in ("orders", "%RETRY%billing"):
+                        end = client.call(request_codes.GET_MAX_OFFSET, {"topic": topic, "queueId": "0"}).ext["offset"]
+                        commit(client, "billing", topic, end)
+        settle = " --settle 1s" if re.search("switch|finish", command) else ""
+        done = terminal.attempt(f"{command}{settle} 2>&1")
+        assert done.returncode == ("GTY-" in shown) and not missing_lines(shown.replace(" 1m ", " 1s "), done.stdout), done
+
+
+@test("migrate.compares-settings-as-rocketmq-reads-them")
+def settings(context):
+    user = 'initAuthenticationUser={"username":"admin","password":"admin-password"}'
+    store = "authenticationMetadataProvider=org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider"
+    old = OldCluster(context, "apache", "fileReservedTime=+168", "maxMessageSize=08388608", "authenticationEnabled=TRUE", user, store)
+    old.add_gantry("new-a")
+    assert old.tool("migrate", "copy", status=None).returncode != 0, "RocketMQ reads TRUE as true"
+    said = old.tool("migrate", "copy", status=1, env={"GANTRY_USER": "admin", "GANTRY_PASSWORD": "admin-password"}).stderr
+    assert "authenticationEnabled=true, fileReservedTime=168, maxMessageSize=8388608" in said, said
+
+
+@test("migrate.from-4.9.0")
+def silent_release(context):
+    """Its broker and its NameServer never answer a request that they do not know."""
+    old = OldCluster(context, "apache-4.9.0")
+    topics = [f"{'t' * 100}{number}" for number in range(500)]  # more than one part of a registration
+    with old.connect() as client:
+        for topic in ("orders", *topics):
+            create_topic(client, topic, 1)
+        send(client, "orders")
+        for group in ("billing", "order.service"):
+            commit(client, group, "orders", 1)
+    new = old.add_gantry("new-a")
+    assert "order.service" in old.tool("migrate", "copy", status=1).stderr
+    assert permissions(old, "orders") == {"old-a": 6}
+    old.tool("migrate", "switch", "--ignore=order.service", "--settle=1s")
+    until("the last route", lambda: permissions(old, topics[99]) == {"old-a": 4, "new-a": 6})
+    new.stop()
+    new.start()
+    until("the route after a restart", lambda: permissions(old, topics[99]) == {"old-a": 4, "new-a": 6})
+    assert "orders" in old.tool("topic", "list").stdout
+    old.tool("migrate", "back", "--settle=1s")
+    assert permissions(old, "orders")["old-a"] == 6
+
+
+@test("migrate.names-the-clients-of-a-brokers-own-proxy")
+def local_proxy(context):
+    port = free_port()
+    old = OldCluster(context, "apache", proxy_port=port)
+    old.tool("topic", "create", "orders", "--type=NORMAL")
+    old.tool("group", "create", "billing")
+    # The proxy gives its clients its own port on this address, where nothing listens.
+    old.add_gantry("new-a")
+    agent = Agent("java", f"127.0.0.1:{port}", None, context.work / "agent")
+    context.processes.append(agent.child)
+    received = agent.consume("simple", "orders", "billing")
+
+    def is_online():
+        return json.loads(gantry(old.namesrv, "--json", "group", "describe", "billing").stdout)["members"]
+
+    until("the consumer", is_online, 90)
+    agent.send("orders", "first")
+    assert received.take(1) == ["first"]
+    said = refusal(old, "switch")
+    assert "group billing" in said and "producers of orders" in said and "--enable-proxy" in said, said
+    assert permissions(old, "orders")["old-a"] == 6
+    old.tool("migrate", "switch", "--settle=1s", "--ignore=billing", "--ignore=group:orders")
+    assert "proxy-clients" in [holding["kind"] for holding in old.status()["brokers"]["old-a"]]
