@@ -28,7 +28,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::broker_name>(
         {.key = "brokerName",
          .type = OptionType::kString,
-         .description = "Name of the broker set. Brokers with the same name are replicas.",
+         .description = "Name of the broker set. Brokers with the same name are replicas. A single "
+                        "broker can be renamed [at run time](#changes-at-run-time).",
          .default_note = "the host name"}),
     row<&B::broker_cluster_name>(
         {.key = "brokerClusterName", .type = OptionType::kString, .description = "Cluster name."}),

@@ -39,6 +39,22 @@ bool names_the_set(const HandlerContext& context, const config::Entry& entry) {
          (entry.key == "brokerClusterName" && entry.value != context.config.broker_cluster_name);
 }
 
+// A single broker takes a new brokerName or brokerClusterName at once, as in RocketMQ. Returns
+// false if the key waits for the next start: another site and a bucket know the broker by its old
+// name.
+bool rename_now(const HandlerContext& context, config::BrokerConfig& config,
+                const std::string& key) {
+  if (key != "brokerName" && key != "brokerClusterName") return false;
+  if (context.storage.replica().core().membership().members.size() != 1 ||
+      !context.storage.leading() || !config.site_name.empty() || !config.tier_place.empty()) {
+    return false;
+  }
+  if (auto name = config.kept.extract(key))
+    (key == "brokerName" ? config.broker_name : config.broker_cluster_name) =
+        std::move(name.mapped());
+  return true;
+}
+
 // Applies the entries to `config`. Pass a copy of the running configuration, so that an invalid
 // value leaves the broker unchanged.
 std::expected<Outcome, Refusal> change(const HandlerContext& context, config::BrokerConfig& config,
@@ -63,7 +79,7 @@ std::expected<Outcome, Refusal> change(const HandlerContext& context, config::Br
         append_key(outcome.unknown, entry.key);
         continue;
       case config::Updated::kRestart:
-        append_key(outcome.at_restart, entry.key);
+        if (!rename_now(context, config, entry.key)) append_key(outcome.at_restart, entry.key);
         break;
       case config::Updated::kLive:
       case config::Updated::kIgnored:
@@ -85,7 +101,9 @@ void take_effect(HandlerContext& context, config::BrokerConfig changed) {
   }
   if (now.namesrv_addr != before.namesrv_addr) context.registrar.set_addresses(now.namesrv_addr);
   if (now.broker_permission != before.broker_permission ||
-      now.leader_external_address != before.leader_external_address) {
+      now.leader_external_address != before.leader_external_address ||
+      now.broker_name != before.broker_name ||
+      now.broker_cluster_name != before.broker_cluster_name) {
     context.registrar.register_all();
   }
   if (now.store_host_external || before.store_host_external) context.store_host_source.look_up();
@@ -166,13 +184,18 @@ void update_config(HandlerContext& context, std::vector<config::Entry> entries, 
       std::move(outcome->accepted), config::ports_of(context.config),
       [&context, entries = std::move(entries),
        done = std::move(done)](const Result<void>& stored) mutable {
-        const std::string address = context.address;
+        const std::string address = context.address, name = context.config.broker_name,
+                          cluster = context.config.broker_cluster_name;
         auto remark = finish_update(context, entries, stored);
-        if (address == context.address) return done(std::move(remark));
+        if (address != context.address) {
+          remark = fmt::format("routes name {} from now on; {}", context.address, *remark);
+        } else if (name == context.config.broker_name &&
+                   cluster == context.config.broker_cluster_name) {
+          return done(std::move(remark));
+        }
         context.registrar.after_routes_are_updated(
-            [done = std::move(done), text = fmt::format("routes name {} from now on; {}",
-                                                        context.address, *remark)]() mutable {
-              done(std::move(text));
+            [done = std::move(done), remark = std::move(remark)]() mutable {
+              done(std::move(remark));
             });
       });
 }

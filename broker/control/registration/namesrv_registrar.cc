@@ -333,6 +333,14 @@ void NamesrvRegistrar::send_unsent(const std::string& address) {
   Namesrv& namesrv = namesrvs_[address];
   if (namesrv.in_flight || namesrv.probes_left > 0 || !namesrv.unsent.pending()) return;
   namesrv.in_flight = true;
+  const Identity member = identity(own_address(), *broker_id());
+  // A NameServer would keep the routes of a former name, so they are removed first.
+  if (const auto former = std::exchange(namesrv.sent_as, member);
+      former && (former->name != member.name || former->cluster != member.cluster)) {
+    namesrv.unsent.forget();
+    namesrv.unsent.want_round();
+    return withdraw(address, *former);
+  }
   // Remember the follower id, to unregister it if this broker is elected. Do so before sending,
   // because the registration can succeed even if its response is lost.
   if (broker_id() != 0) namesrv.follower = broker_id();
@@ -556,20 +564,26 @@ void NamesrvRegistrar::release(std::list<Waiter>::iterator waiter) {
 // Unregisters the follower id that this broker had before its election. A failure is harmless,
 // because the entry expires. The next registration waits, so as not to overtake this request.
 void NamesrvRegistrar::forget_follower(const std::string& address, std::int64_t number) {
-  client_.call(address, unregister_request(context_.address, number), kUnregisterTimeout,
+  withdraw(address, identity(context_.address, number));
+}
+
+void NamesrvRegistrar::withdraw(const std::string& address, const Identity& member) {
+  client_.call(address, unregister_request(member), kUnregisterTimeout,
                lifetime_.guard([this, address](const Result<protocol::Command>&) {
                  on_request_done(address);
                }));
 }
 
-protocol::Command NamesrvRegistrar::unregister_request(const std::string& broker_addr,
-                                                       std::int64_t broker_id) const {
-  const config::BrokerConfig& c = context_.config;
-  const protocol::BrokerMemberHeader member{
-      .who = {.of = {.cluster = c.broker_cluster_name, .broker = c.broker_name},
-              .address = broker_addr},
-      .id = broker_id};
-  return make_request(protocol::RequestCode::kUnregisterBroker, member);
+NamesrvRegistrar::Identity NamesrvRegistrar::identity(const std::string& broker_addr,
+                                                      std::int64_t broker_id) const {
+  return {context_.config.broker_cluster_name, context_.config.broker_name, broker_addr, broker_id};
+}
+
+protocol::Command NamesrvRegistrar::unregister_request(const Identity& member) {
+  const protocol::BrokerMemberHeader header{
+      .who = {.of = {.cluster = member.cluster, .broker = member.name}, .address = member.address},
+      .id = member.id};
+  return make_request(protocol::RequestCode::kUnregisterBroker, header);
 }
 
 // Registers one topic; on failure, falls back to a full registration. A NameServer that has just
@@ -612,7 +626,7 @@ void NamesrvRegistrar::unregister(std::move_only_function<void()> done) {
   auto left = std::make_shared<std::size_t>(namesrvs_.size());
   auto shared_done = std::make_shared<std::move_only_function<void()>>(std::move(done));
   for (const auto& [address, namesrv] : namesrvs_) {
-    client_.call(address, unregister_request(own_address(), *id), kUnregisterTimeout,
+    client_.call(address, unregister_request(identity(own_address(), *id)), kUnregisterTimeout,
                  [left, shared_done](const Result<protocol::Command>&) {
                    if (--*left == 0) (*shared_done)();
                  });

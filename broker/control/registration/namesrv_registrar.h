@@ -92,6 +92,11 @@ class NamesrvRegistrar final : private LifecycleListener,
   void on_raft_changed() override;
   void on_leading(Term /*term*/) override { on_raft_changed(); }
   void on_following() override { on_raft_changed(); }
+  // The key of a registration at a NameServer.
+  struct Identity {
+    std::string cluster, name, address;
+    std::int64_t id = 0;
+  };
   struct Namesrv {
     // Whether the NameServer accepted the last registration.
     bool registered = false;
@@ -120,6 +125,8 @@ class NamesrvRegistrar final : private LifecycleListener,
     // The brokerId that this member registered as a follower. Needed to remove that registration
     // when it becomes the leader.
     std::optional<std::int64_t> follower;
+    // The last registration that was sent. Needed to remove it when the broker is renamed.
+    std::optional<Identity> sent_as;
   };
   struct Sent {
     std::int64_t broker_id;
@@ -174,8 +181,10 @@ class NamesrvRegistrar final : private LifecycleListener,
   // Removes this member's follower registration (brokerId `number`) from the NameServer at
   // `address`. Needed when the member becomes leader and advertises a different address.
   void forget_follower(const std::string& address, std::int64_t number);
-  protocol::Command unregister_request(const std::string& broker_addr,
-                                       std::int64_t broker_id) const;
+  // Removes a registration, and then goes on with the unsent topics.
+  void withdraw(const std::string& address, const Identity& member);
+  Identity identity(const std::string& broker_addr, std::int64_t broker_id) const;
+  static protocol::Command unregister_request(const Identity& member);
   void send_topic(const std::string& address, const protocol::TopicConfig& topic);
   void ask_next(std::vector<std::string> addresses, protocol::Command request, Answer done);
   Registration next_registration(Namesrv& namesrv);

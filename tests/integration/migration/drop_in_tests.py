@@ -3,9 +3,12 @@
 
 import request_codes
 from driver.target import SECURED
+from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.terminal import Terminal
+from harness.tool import gantry
+from harness.wait import until
 from migration.cluster import OldCluster, send
 from wire import remoting
 
@@ -32,6 +35,62 @@ def advertised_address(context):
 def advertised_by_rocketmq(context):
     old = OldCluster(context, "apache")
     check_advertised_address(old.namesrv, old.addresses["old-a"])
+
+
+def change(broker, properties):
+    with broker.connect() as client:
+        return client.call(request_codes.UPDATE_BROKER_CONFIG, {}, properties.encode())
+
+
+def registered(namesrv):
+    """The broker names of each cluster."""
+    with remoting.Connection(namesrv, 20) as names:
+        return remoting.lenient_json(names.call(request_codes.GET_BROKER_CLUSTER_INFO).body)["clusterAddrTable"]
+
+
+def check_renaming(namesrv, broker):
+    for properties, names in (
+        ("brokerName=renamed", {"DefaultCluster": ["renamed"]}),
+        ("brokerClusterName=shop", {"shop": ["renamed"]}),
+        ("brokerName=broker-a\nbrokerClusterName=DefaultCluster\nbrokerIP1=localhost", {"DefaultCluster": ["broker-a"]}),
+    ):
+        answer = change(broker, properties)
+        assert answer.code == 0 and "Name" not in (answer.remark or ""), answer
+        until(f"only {names} to be registered", lambda names=names: registered(namesrv) == names)
+        [[name]] = names.values()
+        assert f" {name}:0 " in gantry(namesrv, "produce", "orders", "hello").stdout
+    assert gantry(namesrv, "consume", "orders", "--body").stdout == "hello\n" * 3
+
+
+@test("drop-in.a-single-broker-is-renamed-at-once")
+def renamed_at_once(context):
+    names = NameServer(context)
+    broker = context.broker(f"namesrvAddr={names.address}")
+    broker.start()
+    broker.create_topic("orders", 1)
+    assert "brokerName" in change(broker, "brokerName=a b").remark
+    check_renaming(names.address, broker)
+
+
+@test("migrate.a-renamed-broker-at-a-nameserver-of-rocketmq")
+def renamed_at_rocketmq(context):
+    old = OldCluster(context, "apache", brokers=())
+    broker = context.broker(f"namesrvAddr={old.namesrv}")
+    broker.start()
+    broker.create_topic("orders", 1)
+    check_renaming(old.namesrv, broker)
+
+
+@test("drop-in.a-name-that-others-depend-on-stays")
+def name_stays(context):
+    (context.work / "bucket").mkdir()
+    tiered = context.broker(f"tierPlace={context.work}/bucket", store="tiered")
+    tiered.start()
+    assert "takes effect at the next start: brokerName" in change(tiered, "brokerName=renamed").remark
+    group = Group(context)
+    group.start()
+    assert "other members" in change(group.leader(), "brokerName=renamed").remark
+    assert group.node(tiered)["brokerName"] == group.node(group.leader())["brokerName"] == "broker-a"
 
 
 @test("drop-in.user-home-never-abandons-data")
