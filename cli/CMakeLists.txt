@@ -159,4 +159,7 @@ file(CONFIGURE OUTPUT console_files.inc CONTENT "@console_literals@" @ONLY)
 target_include_directories(gantry_cli PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
 
 gantry_executable(NAME gantry SRCS main.cc common/terminal_screen.cc DEPS cli)
-gantry_executable(NAME gantry-compat SRCS compat/main.cc compat/mqadmin.cc compat/mqproxy.cc compat/tcp_forwarder.cc DEPS cli)
+gantry_executable(NAME gantry-compat
+  SRCS compat/admin_changes.cc compat/admin_groups.cc compat/admin_replacements.cc compat/admin_servers.cc
+       compat/admin_topics.cc compat/main.cc compat/mqadmin.cc compat/mqproxy.cc compat/tcp_forwarder.cc
+  DEPS cli)

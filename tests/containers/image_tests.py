@@ -72,9 +72,10 @@ def mqadmin():
         shell("mqadmin updatetopic --clusterName=DefaultCluster -t fifo -r 3 -w 2 -a +message.type=FIFO")
         shell("mqadmin updateSubGroup -c DefaultCluster -g billing -o true -r 77")
         assert "FIFO" in shell("gantry topic describe fifo") and "77" in shell("gantry group describe billing")
+        shell("sh mqadmin topicList -n localhost:9876 | grep -x fifo && mqadmin consumerProgress -g billing | grep 'Diff Total'")
         for words, said in (
-            ("topicList -n localhost:9876", "gantry topic list"),
-            ("consumerProgress -g billing", "gantry group lag"),
+            ("deleteTopic -n localhost:9876 -t fifo", "gantry topic delete"),
+            ("resetOffsetByTime -g billing", "gantry group reset-offset"),
             ("unheardOf", "gantry help"),
             ("updateTopic -c DefaultCluster", "--topic"),
             ("updateTopic -c DefaultCluster -t other -r many", "whole number"),

@@ -34,7 +34,7 @@ HEAVY = (
     "limits.many-connections-ask-for-lists", "limits.pulls-that-wait", "limits.defaults-serve-5000-topics",
     "placement-clients.*", "placement-scale.*", "autoscaling-scale.*",
     "spring.*", "standby-clients.*", "history-clients.*", "cli.daily-commands-on-rocketmq-4",
-    "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",
+    "mqadmin.agrees-with-apache", "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",
 )
 # The tests of the rules in docs/architecture.md are quick, whatever else matches them.
 REQUIRED = ("apache-store.there-and-back-and-there", "standby.a-switch-keeps-everything", "standby.promotion-fences-*")

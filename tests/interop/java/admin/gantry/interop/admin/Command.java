@@ -38,8 +38,8 @@ final class Command {
         return verdict == Verdict.WORKS || verdict == Verdict.DIFFERS;
     }
 
-    String row() {
+    String row(String replacement) {
         String requests = codes.stream().map(String::valueOf).collect(Collectors.joining(", "));
-        return "| " + name + " | " + verdict.text + " | " + requests + " | " + note + " |";
+        return "| " + String.join(" | ", name, replacement, verdict.text, requests, note) + " |";
     }
 }

@@ -3,7 +3,9 @@ package gantry.interop.admin;
 
 import gantry.interop.admin.Command.Verdict;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -133,11 +135,16 @@ final class CommandTable {
 
     private CommandTable() {}
 
-    /** The rows of the page, by name. */
-    static String markdown() {
-        return "| command | | requests | note |\n|---|---|---|---|\n" + ALL.stream()
+    /** The rows of the page, by name. Each keeps the gantry command that it has in {@code page}. */
+    static String markdown(String page) {
+        Map<String, String> replacements = new HashMap<>();
+        page.lines().map(line -> line.split("\\|")).filter(cells -> cells.length > 2)
+            .forEach(cells -> replacements.put(cells[1].trim(), cells[2].trim()));
+        return "| command | with `gantry` | status | requests | note |\n|---|---|---|---|---|\n"
+            + ALL.stream()
             .sorted(Comparator.comparing(command -> command.name, String.CASE_INSENSITIVE_ORDER))
-            .map(command -> command.row() + "\n").collect(Collectors.joining());
+            .map(command -> command.row(replacements.getOrDefault(command.name, "none")) + "\n")
+            .collect(Collectors.joining());
     }
 
     private static Command works(String name, String test, int... codes) {

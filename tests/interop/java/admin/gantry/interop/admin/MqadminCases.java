@@ -97,7 +97,7 @@ final class MqadminCases {
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
         Check.that(begin >= BEGIN.length() && end >= begin, "the marks of the table in " + file);
-        String table = CommandTable.markdown();
+        String table = CommandTable.markdown(page.substring(begin, end));
         if (System.getenv("GANTRY_UPDATE_DOCS") != null) {
             Files.writeString(file, page.substring(0, begin) + table + page.substring(end));
         } else {
