@@ -12,7 +12,6 @@ std::vector<std::string> prepare_demo_settings(const std::string& data, bool run
                                                const std::vector<std::string>& given) {
   namespace fs = std::filesystem;
   std::vector<std::string> settings;
-  if (runs_demo) settings.emplace_back("messageHistory=true");
   const auto places_the_data = [](const std::string& pair) {
     return pair.starts_with("tierPlace=") || pair.starts_with("storePath");
   };

@@ -70,7 +70,7 @@ std::string local_address(const UpOptions& options, int port) {
 config::Inputs broker_inputs(const UpOptions& options, int namesrv_port) {
   config::Inputs inputs;
   inputs.overrides = merged(
-      {"brokerName=broker-a", fmt::format("brokerIP1={}", kOwnAddress),
+      {"brokerName=broker-a", "messageHistory=true", fmt::format("brokerIP1={}", kOwnAddress),
        fmt::format("bindAddress={}", kOwnAddress),
        fmt::format("listenPort={}", options.broker_port),
        fmt::format("httpAddress={}", kOwnAddress), fmt::format("httpPort={}", options.http_port),
