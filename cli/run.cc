@@ -20,6 +20,7 @@ namespace {
 constexpr const char* kDescription =
     "gantry: the command line tool of the Gantry message broker. Most commands also work with\n"
     "Apache RocketMQ.";
+constexpr const char* kVersionLine = "gantry " GANTRY_VERSION;
 constexpr const char* kFooter =
     "Exit codes: 0 success, 1 failure, 2 wrong usage, 3 not found, 4 NameServer or broker "
     "unreachable.\n"
@@ -44,16 +45,17 @@ void read_global_variables(Context& context) {
   read("GANTRY_TLS_NAME", options.tls_name);
 }
 
-void add_global_options(Command tool, Context& context) {
+void add_global_options(Command tool, Context& context, std::chrono::milliseconds& timeout) {
   GlobalOptions& options = context.options;
   tool.add_option("-n,--namesrv", options.namesrv,
                   "NameServers, host:port;host:port (or variable NAMESRV_ADDR)")
       .type_name("ADDR")
       .show_default();
-  tool.add_option("--timeout", options.timeout_ms, "Connection and response timeout, ms")
-      .type_name("MS")
-      .between(1, 3'600'000)
-      .show_default();
+  tool.add_duration("--timeout", timeout,
+                    "Connection and response timeout (a bare number is milliseconds)",
+                    {.min = std::chrono::milliseconds(1),
+                     .max = std::chrono::hours(1),
+                     .bare_unit = std::chrono::milliseconds(1)});
   tool.add_option("--profile", options.profile,
                   "Use the settings of this profile (or variable GANTRY_PROFILE)")
       .not_empty()
@@ -68,6 +70,24 @@ void add_global_options(Command tool, Context& context) {
                   "DNS name that the servers' certificates must have (or GANTRY_TLS_NAME)")
       .type_name("NAME");
   tool.add_flag("--json", options.json, "Print results, warnings and errors as JSON");
+  tool.app()
+      .add_option_function<std::string>(
+          "-o,--output", [&options](const std::string&) { options.json = true; },
+          "The same as --json")
+      ->type_name("FORMAT")
+      ->check(CLI::IsMember({"json"}));
+}
+
+void add_version_command(Command tool, Context& context) {
+  add_command(tool, context, "version", "Print the version of this tool",
+              "  gantry version\n"
+              "  gantry cluster      the versions of the brokers\n",
+              [&context]() -> Outcome {
+                context.env.out << (context.options.json ? to_line({{"version", GANTRY_VERSION}})
+                                                         : kVersionLine)
+                                << '\n';
+                return {};
+              });
 }
 
 void add_help_command(Command tool, Context& context) {
@@ -83,39 +103,56 @@ void add_help_command(Command tool, Context& context) {
   help.add_option("command", *words, "Name of the command");
 }
 
+// The help lists the groups in the order in which their first commands were added. Tools that read
+// the help recognise a group by the last word of its title.
+void group_commands(Command tool) {
+  const auto group = [&](const char* title, std::initializer_list<const char*> names) {
+    for (const char* name : names) tool.app().get_subcommand(name)->group(title);
+  };
+  group("Basic commands", {"up", "topic", "group", "produce", "consume"});
+  group("Diagnostic commands", {"doctor", "top", "console", "explain", "bench", "trends"});
+  group("Message commands", {"message", "dlq", "transaction", "timer", "lite", "producer"});
+  group("Cluster and access commands", {"cluster", "broker", "kv", "user", "acl", "quota"});
+  group("Storage and recovery commands", {"backup", "restore", "standby", "tier", "log"});
+  group("Migration commands", {"migrate", "mirror", "store"});
+  group("Other commands", {"profile", "completion", "version", "help"});
+}
+
 void add_all_commands(Command tool, Context& context) {
   add_up_command(tool, context);
   add_topic_commands(tool, context);
   add_group_commands(tool, context);
-  add_message_commands(tool, context);
-  add_producer_commands(tool, context);
-  add_lite_commands(tool, context);
-  add_dlq_commands(tool, context);
-  add_timer_commands(tool, context);
-  add_user_commands(tool, context);
-  add_acl_commands(tool, context);
   add_produce_command(tool, context);
   add_consume_command(tool, context);
+  add_doctor_command(tool, context);
+  add_top_command(tool, context);
+  add_console_command(tool, context);
+  add_explain_command(tool, context);
   add_bench_commands(tool, context);
+  add_message_commands(tool, context);
+  add_dlq_commands(tool, context);
+  add_timer_commands(tool, context);
+  add_lite_commands(tool, context);
+  add_producer_commands(tool, context);
   add_cluster_command(tool, context);
   add_broker_commands(tool, context);
   add_kv_commands(tool, context);
-  add_profile_commands(tool, context);
-  add_top_command(tool, context);
-  add_console_command(tool, context);
-  add_doctor_command(tool, context);
-  add_explain_command(tool, context);
-  add_migrate_commands(tool, context);
-  add_mirror_command(tool, context);
+  add_user_commands(tool, context);
+  add_acl_commands(tool, context);
+  add_quota_commands(tool, context);
   add_backup_command(tool, context);
   add_restore_command(tool, context);
   add_standby_commands(tool, context);
   add_tier_commands(tool, context);
-  add_quota_commands(tool, context);
-  add_store_commands(tool, context);
   add_log_commands(tool, context);
+  add_migrate_commands(tool, context);
+  add_mirror_command(tool, context);
+  add_store_commands(tool, context);
+  add_profile_commands(tool, context);
   add_completion_command(tool, context);
+  add_version_command(tool, context);
   add_help_command(tool, context);
+  group_commands(tool);
 }
 
 // Errors go to stderr also as JSON, because a command may fail after it has printed its result.
@@ -154,11 +191,39 @@ void report_usage(Context& context, Command tool, const CLI::ParseError& error) 
               failure.message + " [" + number_of(Cause::kBadUsage) + "]", failure.hint);
 }
 
+// Spells out `-o json`, because some commands have their own -o, for an offset. A word after an
+// option with a value is that value, whatever it looks like.
+std::vector<std::string> with_output_spelled_out(const CLI::App& tool,
+                                                 std::vector<std::string> words) {
+  const CLI::App* command = &tool;
+  for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
+    const bool is_last = word + 1 == words.end();
+    if (*word == "-ojson" || *word == "-o=json") *word = "--output=json";
+    if (*word == "-o" && !is_last && word[1] == "json") *word = "--output";
+    if (word->starts_with('-')) {
+      const CLI::Option* const option = option_named(command, *word);
+      if (option != nullptr && option->get_items_expected() > 0 && !is_last) ++word;
+      continue;
+    }
+    const auto named =
+        command->get_subcommands([&](const CLI::App* one) { return one->get_name() == *word; });
+    if (!named.empty()) command = named.front();
+  }
+  return words;
+}
+
 // The parser sets no option if it rejects the command line.
 bool asks_for_json(const std::vector<std::string>& arguments) {
-  return std::any_of(
-      arguments.begin(), std::ranges::find(arguments, "--"),
-      [](const std::string& word) { return word == "--json" || word == "--json=true"; });
+  constexpr auto kSpellings = std::to_array<std::string_view>(
+      {"--json", "--json=true", "--output=json", "-ojson", "-o=json"});
+  std::string_view before;
+  for (const std::string& word : arguments) {
+    if (word == "--") break;
+    if (std::ranges::count(kSpellings, word) > 0) return true;
+    if (word == "json" && (before == "-o" || before == "--output")) return true;
+    before = word;
+  }
+  return false;
 }
 
 void warn_of_other_cluster(Context& context) {
@@ -172,7 +237,7 @@ void warn_of_other_cluster(Context& context) {
 // Completes the global options of a command that the user has typed.
 Outcome prepare_connections(const CLI::App& tool, Context& context) {
   constexpr auto kWithoutProfile = std::to_array<std::string_view>(
-      {"up", "profile", "help", "explain", "completion", "log", "store", "restore"});
+      {"up", "profile", "help", "version", "explain", "completion", "log", "store", "restore"});
   context.reports_json = context.options.json;
   for (const CLI::Option* option : tool.get_options()) {
     if (option->count() > 0) context.given.insert(option->get_name());
@@ -194,11 +259,13 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
   Environment& environment = context.env;
   CLI::App app(kDescription, "gantry");
   app.footer(kFooter);
-  app.set_version_flag("--version", std::string("gantry ") + GANTRY_VERSION);
+  app.set_version_flag("--version", std::string(kVersionLine));
   app.require_subcommand(1);
-  add_global_options(Command(app), context);
+  std::chrono::milliseconds timeout(context.options.timeout_ms);
+  add_global_options(Command(app), context, timeout);
   add_all_commands(Command(app), context);
-  std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());
+  std::vector<std::string> reversed = with_output_spelled_out(app, arguments);
+  std::ranges::reverse(reversed);
   for (std::string& argument : reversed) argument = protect_brackets(std::move(argument));
   try {
     app.parse(std::move(reversed));
@@ -210,6 +277,7 @@ int parse_and_run(const std::vector<std::string>& arguments, Context& context,
     report_usage(context, Command(app), error);
     return static_cast<int>(ExitCode::kUsage);
   }
+  context.options.timeout_ms = timeout.count();
   Outcome outcome = prepare(app, context);
   if (outcome) outcome = context.command();
   environment.out << std::flush;

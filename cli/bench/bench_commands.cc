@@ -12,12 +12,12 @@ namespace {
 
 void add_run(Command command, BenchOptions& options) {
   command
-      .add_option("-c,--count", options.count,
-                  "Stop after this many messages, including those of the warm-up")
+      .add_limit(options.count, "Stop after this many messages, including those of the warm-up",
+                 "-c,--count")
       .positive();
-  command.add_option("-s,--seconds", options.seconds, "Stop after this many seconds").positive();
-  command.add_option("--warmup", options.warmup, "Seconds of warm-up to exclude from the results")
-      .not_negative();
+  command.add_duration("-s,--seconds", options.duration, "Stop after this long",
+                       {.min = std::chrono::milliseconds(1)});
+  command.add_duration("--warmup", options.warmup, "Warm-up time to exclude from the results");
   command.add_option("--connections", options.connections, "Connections to each broker")
       .between(1, 10000)
       .show_default();
@@ -73,8 +73,7 @@ void add_produce(Command family, Context& context) {
   command.add_option("-p,--property", options->properties, "A property, name=value (repeatable)")
       .one_each_time()
       .type_name("NAME=VALUE");
-  command.add_option("--deliver-after", options->deliver_after, "Delay delivery by this duration")
-      .type_name("DURATION")
+  command.add_duration("--deliver-after", options->deliver_after, "Delay delivery by this duration")
       .excludes(batch);
 }
 

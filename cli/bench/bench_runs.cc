@@ -25,20 +25,15 @@
 namespace gantry::cli {
 namespace {
 
-using std::chrono::duration_cast;
 using std::chrono::steady_clock;
 
-constexpr double kDefaultSeconds = 10;
-
-steady_clock::time_point after(steady_clock::time_point begin, double time) {
-  return begin + duration_cast<steady_clock::duration>(std::chrono::duration<double>(time));
-}
+constexpr std::chrono::seconds kDefaultDuration{10};
 
 // How long the run may last: as asked for, without end when a count ends it.
 steady_clock::time_point deadline(const BenchOptions& options, steady_clock::time_point begin) {
-  if (options.seconds > 0) return after(begin, options.seconds);
+  if (options.duration.count() > 0) return begin + options.duration;
   if (options.count > 0) return begin + std::chrono::hours(24);
-  return after(begin, kDefaultSeconds);
+  return begin + kDefaultDuration;
 }
 
 using Queues = std::vector<client::QueueAddress>;
@@ -97,11 +92,7 @@ std::expected<ProduceLoadOptions, Failure> produce_options(const Context& contex
   if (!properties) return std::unexpected(properties.error());
   ProduceLoadOptions load;
   load.security = context.security();
-  if (!options.deliver_after.empty()) {
-    const auto delay = parse_duration(options.deliver_after);
-    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
-    load.deliver_after = *delay;
-  }
+  load.deliver_after = options.deliver_after;
   load.properties = std::move(*properties);
   load.body_bytes = *bytes;
   load.threads = options.threads;
@@ -119,8 +110,8 @@ std::expected<ProduceLoadOptions, Failure> produce_options(const Context& contex
 template <class Wait, class Take>
 void run_seconds(Context& context, const BenchOptions& options, BenchReport& report, Wait&& wait,
                  Take&& take) {
-  if (options.warmup > 0) {
-    wait(after(steady_clock::now(), options.warmup));
+  if (options.warmup.count() > 0) {
+    wait(steady_clock::now() + options.warmup);
     take();
   }
   report.begin();
@@ -237,7 +228,7 @@ Outcome exchange_messages(Context& context, const BenchOptions& options,
   BenchReport received(context, "received", options.progress);
   std::int64_t sent_before = 0;  // in the warm-up
   std::int64_t received_before = 0;
-  bool counting = options.warmup <= 0;
+  bool counting = options.warmup.count() == 0;
   run_seconds(
       context, options, received,
       [&](steady_clock::time_point until) { return producer.wait_done(context.env.stop, until); },
@@ -340,11 +331,11 @@ Outcome bench_produce(Context& context, const BenchOptions& options) {
 Outcome bench_consume(Context& context, const BenchOptions& options) {
   const auto place = parse_place(options.from, context.env.clock.wall_ms());
   if (!place) return bad_usage("--from: " + place.error().message);
-  const bool waits = options.seconds > 0 || options.count > 0;
+  const bool waits = options.duration.count() > 0 || options.count > 0;
   const auto queues = starts(context, options.topic, *place, !waits);
   if (!queues) return std::unexpected(queues.error());
   BenchOptions bounded = options;
-  if (!waits) bounded.seconds = 86'400;  // the ends of the queues end it
+  if (!waits) bounded.duration = std::chrono::days(1);  // the ends of the queues end it
   ConsumeLoad load(consume_options(context, options), *queues);
   return watch(context, bounded, load);
 }

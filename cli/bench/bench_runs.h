@@ -2,6 +2,7 @@
 // Runs the loads of `gantry bench` and prints their reports.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -22,7 +23,6 @@ struct BenchOptions {
   std::string sql;
   std::string group = "GANTRY_BENCH_CONSUMER";
   std::vector<std::string> properties;
-  std::string deliver_after;
   int connections = 4;
   int threads = 1;
   int groups = 2;
@@ -30,8 +30,7 @@ struct BenchOptions {
   int batch = 32;      // of a pull
   int send_batch = 1;  // of a send
   std::int64_t count = 0;
-  double seconds = 0;
-  double warmup = 0;
+  std::chrono::milliseconds duration{0}, warmup{0}, deliver_after{0};
   double rate = 0;
   bool progress = false;
 };

@@ -32,13 +32,6 @@ std::vector<std::string> read_typed_words(std::istream& in) {
   return words;
 }
 
-const CLI::Option* option_named(const CLI::App* command, const std::string& name) {
-  for (; command != nullptr; command = command->get_parent()) {
-    if (const CLI::Option* option = command->get_option_no_throw(name)) return option;
-  }
-  return nullptr;
-}
-
 void take_connection_option(Context& context, const std::string& name, const std::string& value) {
   GlobalOptions& options = context.options;
   const std::map<std::string, std::string*> targets = {{"--namesrv", &options.namesrv},

@@ -33,7 +33,7 @@ struct ConsumeOptions {
   std::string sql;
   std::string queue;
   std::int64_t count = 0;  // 0: no limit
-  std::int64_t retry_seconds = 10;
+  std::chrono::milliseconds retry = std::chrono::seconds(10);
   bool follow = false;
   bool body_only = false;
 };
@@ -200,8 +200,7 @@ class Consume {
     Queue& queue = queues_[failed.queue.queue];
     const auto now = steady_clock::now();
     if (!queue.failing_since) queue.failing_since = now;
-    const bool patient = options_.follow ||
-                         now - *queue.failing_since < std::chrono::seconds(options_.retry_seconds);
+    const bool patient = options_.follow || now - *queue.failing_since < options_.retry;
     if (!passes || !patient) {
       return fail(Error{code, fmt::format("queue {}:{}: {}", failed.queue.queue.broker_name,
                                           failed.queue.queue.queue_id, failed.error.message)});
@@ -296,7 +295,7 @@ void add_consume_command(Command app, Context& context) {
       app, context, "consume", "Print a topic's messages; with --follow, also wait for new ones",
       "  gantry consume orders\n"
       "  gantry consume orders --follow --from latest --tag 'paid || refunded'\n"
-      "  gantry consume orders --from '15m ago' --count 10 --json | jq .body\n"
+      "  gantry consume orders --from '15m ago' --limit 10 --json | jq .body\n"
       "  gantry consume orders --group billing --follow     resume at the group's offsets\n"
       "With --json, each line is one JSON document. The command does not join rebalancing, so do\n"
       "not use --group while the group has consumers online.\n",
@@ -309,7 +308,7 @@ void add_consume_command(Command app, Context& context) {
       .type_name("PLACE")
       .show_default();
   command.add_flag("-f,--follow", options->follow, "Keep waiting for new messages");
-  command.add_option("-c,--count", options->count, "Stop after this many messages").positive();
+  command.add_limit(options->count, "Stop after this many messages", "-c,--count").positive();
   command
       .add_option("-g,--group", options->group,
                   "Start at this consumer group's offsets, if any, and commit new ones")
@@ -322,11 +321,8 @@ void add_consume_command(Command app, Context& context) {
       .excludes(tag);
   command.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
   command.add_flag("--body", options->body_only, "Print only the bodies, one per line");
-  command
-      .add_option("--retry", options->retry_seconds,
-                  "Seconds to retry while a broker is unreachable (without --follow)")
-      .not_negative()
-      .show_default();
+  command.add_duration("--retry", options->retry,
+                       "How long to retry while a broker is unreachable (without --follow)");
 }
 
 }  // namespace gantry::cli

@@ -311,8 +311,8 @@ void add_resend(Command family, Context& context) {
                               .one_each_time()
                               .type_name("OFFSET");
   const Argument count = command
-                             .add_option("--count", options->count_max,
-                                         "Number of dead letters to resend, oldest first")
+                             .add_limit(options->count_max,
+                                        "Number of dead letters to resend, oldest first", "--count")
                              .positive()
                              .excludes(offset);
   const Argument from =
@@ -347,7 +347,7 @@ void add_dlq_commands(Command app, Context& context) {
   auto options = std::make_shared<ListOptions>();
   Command list = add_command(family, context, "list", "List a group's dead letters, newest first",
                              "  gantry dlq list billing\n"
-                             "  gantry dlq list billing --from 1200 --max 100\n",
+                             "  gantry dlq list billing --from 1200 --limit 100\n",
                              [&context, options] { return list_letters(context, *options); });
   list.add_option("group", options->group, "Name of the consumer group")
       .required()
@@ -356,7 +356,7 @@ void add_dlq_commands(Command app, Context& context) {
       .not_negative()
       .type_name("OFFSET");
   list.add_option("-q,--queue", options->queue, "Only this queue, BROKER:ID").type_name("QUEUE");
-  list.add_option("--max", options->count_max, "Maximum number of dead letters to list")
+  list.add_limit(options->count_max, "Maximum number of dead letters to list", "--max")
       .positive()
       .show_default();
 

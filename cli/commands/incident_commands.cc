@@ -82,7 +82,7 @@ void print_transactions(Context& context, const std::vector<TransactionRow>& row
   if (table.rows() > 0) context.env.out << table.text() << '\n';
   context.env.out << fmt::format(
       "{} open transaction{}.{}\n", total == 0 ? "No" : format_count(total), total == 1 ? "" : "s",
-      total > std::ssize(rows) ? " Only the oldest are listed; use --max or --topic for others."
+      total > std::ssize(rows) ? " Only the oldest are listed; use --limit or --topic for others."
                                : "");
 }
 
@@ -210,12 +210,12 @@ void add_incident_commands(Command app, Context& context) {
       add_command(add_family(app, "transaction", "Inspect transactional messages"), context, "list",
                   "List the transactions that await a commit or rollback, oldest first",
                   "  gantry transaction list\n"
-                  "  gantry transaction list --topic orders --max 500\n",
+                  "  gantry transaction list --topic orders --limit 500\n",
                   [&context, listed] { return list_transactions(context, *listed); });
   list.add_option("-t,--topic", listed->topic, "Only transactions of this topic")
       .not_empty()
       .type_name("TOPIC");
-  list.add_option("--max", listed->count_max, "Maximum number of transactions to list")
+  list.add_limit(listed->count_max, "Maximum number of transactions to list", "--max")
       .between(1, protocol::TransactionsHeader::kCountMax)
       .show_default();
 

@@ -138,10 +138,10 @@ void add_lite_commands(Command app, Context& context) {
   auto lag = std::make_shared<LagOptions>();
   Command lags = add_command(family, context, "lag",
                              "Show a group's consumer lag, and the lite topics with the most lag",
-                             "  gantry lite lag agents --top 20\n",
+                             "  gantry lite lag agents --limit 20\n",
                              [&context, lag] { return show_lite_lag(context, *lag); });
   lags.add_option("group", lag->group, "Name of the consumer group").required().type_name("GROUP");
-  lags.add_option("--top", lag->top, "How many lite topics to show")
+  lags.add_limit(lag->top, "How many lite topics to show", "--top")
       .between(0, 10'000)
       .show_default();
 }

@@ -292,13 +292,13 @@ void add_log_commands(Command app, Context& context) {
 
   auto dump_options = std::make_shared<LogOptions>();
   command = add_command(family, context, "dump", "List the records",
-                        "  gantry log dump ./data/broker --topic orders --count 20\n"
+                        "  gantry log dump ./data/broker --topic orders --limit 20\n"
                         "  gantry log dump ./data/broker --from 1073741824 --body\n",
                         [&context, dump_options] { return dump(context, *dump_options); });
   add_log_options(command, *dump_options);
   command.add_option("-t,--topic", dump_options->topic, "Only records of this topic")
       .type_name("TOPIC");
-  command.add_option("-c,--count", dump_options->count, "Stop after this many records").positive();
+  command.add_limit(dump_options->count, "Stop after this many records", "-c,--count").positive();
   command.add_flag("--body", dump_options->body, "Include message bodies");
 }
 

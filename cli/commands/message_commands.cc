@@ -206,7 +206,7 @@ void add_message_commands(Command app, Context& context) {
   command = add_command(family, context, "query", "Find the newest messages with a key or a tag",
                         "  gantry message query --topic orders --key order-4711\n"
                         "  gantry message query -t orders -k order-4711 --from '1h ago'\n"
-                        "  gantry message query -t orders --tag paid --max 1000\n",
+                        "  gantry message query -t orders --tag paid --limit 1000\n",
                         [&context, query] { return query_messages(context, *query); });
   command.add_option("-t,--topic", query->topic, "Topic of the messages")
       .required()
@@ -215,7 +215,7 @@ void add_message_commands(Command app, Context& context) {
   command.add_option("--tag", query->tag, "The messages' tag").type_name("TAG");
   command.add_option("--from", query->from, "Stored at this time or later").type_name("TIME");
   command.add_option("--to", query->to, "Stored at this time or earlier").type_name("TIME");
-  command.add_option("--max", query->count_max, "Maximum messages per broker")
+  command.add_limit(query->count_max, "Maximum messages per broker", "--max")
       .positive()
       .show_default();
   add_search_command(family, context);

@@ -40,11 +40,11 @@ struct ProduceOptions {
   std::string key_separator;
   std::string group = "GANTRY_CLI_PRODUCER";
   std::string deliver_at;
-  std::string deliver_after;
+  std::chrono::milliseconds deliver_after{-1};  // negative: not given
   int delay_level = 0;
   std::int64_t repeat = 1;
   double rate = 0;
-  std::int64_t retry_seconds = 10;
+  std::chrono::milliseconds retry = std::chrono::seconds(10);
   bool quiet = false;
   bool whole_input = false;
 };
@@ -124,11 +124,8 @@ std::expected<OutgoingMessage, Failure> message_template(Context& context,
     if (!time) return bad_usage("--deliver-at: " + time.error().message);
     message.deliver_at_ms = *time;
   }
-  if (!options.deliver_after.empty()) {
-    const auto delay = parse_duration(options.deliver_after);
-    if (!delay) return bad_usage("--deliver-after: " + delay.error().message);
-    message.deliver_at_ms = now + delay->count();
-  }
+  if (options.deliver_after.count() >= 0)
+    message.deliver_at_ms = now + options.deliver_after.count();
   // What does not fit is better said before the first message.
   if (const auto text = client::property_text(message, "ID"); !text) {
     return bad_usage(text.error().message);
@@ -208,8 +205,9 @@ class Reporter {
 
 // Goes on trying while brokers are away or busy: a new leader needs a moment.
 Result<Producer::Sent> send_patiently(Context& context, Producer& producer,
-                                      const OutgoingMessage& message, std::int64_t seconds) {
-  const auto deadline = steady_clock::now() + std::chrono::seconds(seconds);
+                                      const OutgoingMessage& message,
+                                      std::chrono::milliseconds patience) {
+  const auto deadline = steady_clock::now() + patience;
   while (true) {
     auto sent = producer.send(message);
     if (sent) return sent;
@@ -270,7 +268,7 @@ Outcome produce_file(Context& context, const ProduceOptions& options) {
   const bool shapes_messages = !options.topic.empty() || !options.tag.empty() ||
                                !options.keys.empty() || !options.properties.empty() ||
                                !options.sharding_key.empty() || !options.key_separator.empty() ||
-                               !options.deliver_at.empty() || !options.deliver_after.empty() ||
+                               !options.deliver_at.empty() || options.deliver_after.count() >= 0 ||
                                options.delay_level != 0 || options.repeat != 1 ||
                                options.whole_input;
   if (shapes_messages)
@@ -296,7 +294,7 @@ Outcome produce_file(Context& context, const ProduceOptions& options) {
         !keep_send_rate(context, options.rate, begin, reporter.count()))
       return fail(ExitCode::kFailed, Cause::kPartlyDone, "interrupted");
     if (message.deliver_at_ms <= context.env.clock.wall_ms()) message.deliver_at_ms = 0;
-    const auto sent = send_patiently(context, producer, message, options.retry_seconds);
+    const auto sent = send_patiently(context, producer, message, options.retry);
     if (!sent) return fail(sent.error());
     reporter.sent(*sent);
     reporter.progress(total);
@@ -336,7 +334,7 @@ Outcome produce(Context& context, const ProduceOptions& options) {
       message->keys = options.keys;
       split_key(options.key_separator, *message);
     }
-    const auto sent = send_patiently(context, producer, *message, options.retry_seconds);
+    const auto sent = send_patiently(context, producer, *message, options.retry);
     if (!sent) {
       outcome = fail(Error{sent.error().code, fmt::format("message {}: {}", reporter.count() + 1,
                                                           sent.error().message)});
@@ -382,10 +380,8 @@ void add_produce_command(Command app, Context& context) {
       .type_name("KEY");
   Argument at = command.add_option("--deliver-at", options->deliver_at, "Deliver at this time")
                     .type_name("TIME");
-  Argument after =
-      command
-          .add_option("--deliver-after", options->deliver_after, "Delay delivery by this duration")
-          .type_name("DURATION");
+  Argument after = command.add_duration("--deliver-after", options->deliver_after,
+                                        "Delay delivery by this duration");
   const Argument level =
       command
           .add_option("--delay-level", options->delay_level, "Delay level of the broker, 1 to 18")
@@ -401,11 +397,8 @@ void add_produce_command(Command app, Context& context) {
   command.add_option("-r,--rate", options->rate, "Messages per second; 0: unlimited")
       .not_negative();
   command.add_option("--repeat", options->repeat, "Send the arguments this many times").positive();
-  command
-      .add_option("--retry", options->retry_seconds,
-                  "Seconds to retry while brokers are unreachable or busy")
-      .not_negative()
-      .show_default();
+  command.add_duration("--retry", options->retry,
+                       "How long to retry while brokers are unreachable or busy");
   command.add_option("-g,--group", options->group, "Producer group")
       .type_name("GROUP")
       .show_default();

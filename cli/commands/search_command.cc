@@ -22,7 +22,8 @@ struct SearchOptions {
   std::string topic, body, sql, from, to, after;
   std::int64_t count = 100;
   std::int64_t budget = 100'000;
-  std::string budget_bytes = "128m", budget_time = "10s";
+  std::string budget_bytes = "128m";
+  std::chrono::milliseconds budget_time = std::chrono::seconds(10);
 
   std::string identity() const { return to_line(Json::array({topic, body, sql, from, to})); }
 };
@@ -55,13 +56,11 @@ std::expected<SearchQuery, Failure> search_query(const SearchOptions& options, s
   }
   const auto bytes = parse_bytes(options.budget_bytes);
   if (!bytes) return bad_usage("--budget-bytes: " + bytes.error().message);
-  const auto time = parse_duration(options.budget_time);
-  if (!time) return bad_usage("--budget-time: " + time.error().message);
-  if (*bytes <= 0 || time->count() <= 0) return bad_usage("a budget must be greater than 0");
+  if (*bytes <= 0) return bad_usage("a budget must be greater than 0");
   query.matches_max = options.count;
   query.messages_max = options.budget;
   query.bytes_max = *bytes;
-  query.time_max = *time;
+  query.time_max = options.budget_time;
   return query;
 }
 
@@ -99,10 +98,10 @@ void note_removed_queues(Context& context, const std::vector<client::QueueAddres
 }
 
 std::string why_search_stopped(const SearchOptions& options, std::string_view limit) {
-  if (limit == "count") return fmt::format("at --count {}", options.count);
+  if (limit == "count") return fmt::format("at --limit {}", options.count);
   if (limit == "budget") return fmt::format("at --budget {}", options.budget);
   if (limit == "budget-bytes") return "at --budget-bytes " + options.budget_bytes;
-  if (limit == "budget-time") return "at --budget-time " + options.budget_time;
+  if (limit == "budget-time") return "at --budget-time " + duration_argument(options.budget_time);
   return fmt::format("after an {}", limit);
 }
 
@@ -187,7 +186,7 @@ void add_search_command(Command messages, Context& context) {
       .type_name("EXPRESSION");
   command.add_option("--from", options->from, "Stored at this time or later").type_name("TIME");
   command.add_option("--to", options->to, "Stored at this time or earlier").type_name("TIME");
-  command.add_option("--count", options->count, "Stop after this many matches")
+  command.add_limit(options->count, "Stop after this many matches", "--count")
       .between(1, 10'000)
       .show_default();
   command.add_option("--budget", options->budget, "Stop after scanning this many messages")
@@ -196,9 +195,8 @@ void add_search_command(Command messages, Context& context) {
   command.add_option("--budget-bytes", options->budget_bytes, "Stop after scanning this many bytes")
       .type_name("SIZE")
       .show_default();
-  command.add_option("--budget-time", options->budget_time, "Stop after scanning for this long")
-      .type_name("DURATION")
-      .show_default();
+  command.add_duration("--budget-time", options->budget_time, "Stop after scanning for this long",
+                       {.min = std::chrono::milliseconds(1)});
   command.add_option("--after", options->after, "Continue the search that printed this cursor")
       .type_name("CURSOR");
 }

@@ -297,10 +297,10 @@ void add_timer_commands(Command app, Context& context) {
   Command list = add_command(family, context, "list",
                              "List the next delayed messages due, and the number pending per topic",
                              "  gantry timer list\n"
-                             "  gantry timer list --topic reminders --max 100\n",
+                             "  gantry timer list --topic reminders --limit 100\n",
                              [&context, options] { return list_timers(context, *options); });
   list.add_option("-t,--topic", options->topic, "Only messages for this topic").type_name("TOPIC");
-  list.add_option("--max", options->count_max, "Maximum number of messages to list")
+  list.add_limit(options->count_max, "Maximum number of messages to list", "--max")
       .positive()
       .show_default();
   list.add_option("--scan", options->scan,

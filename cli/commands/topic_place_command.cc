@@ -21,7 +21,7 @@ using protocol::Placement;
 struct PlaceOptions {
   std::string topic, brokers;
   bool accepts_reordering = false;
-  int settle_seconds = 60, wait_seconds = 600;
+  std::chrono::milliseconds settle = std::chrono::minutes(1), wait = std::chrono::minutes(10);
 };
 
 // The sets of the topic's cluster. A set that is down stays in the result once it has been there.
@@ -92,8 +92,7 @@ Outcome place_topic(Context& context, const PlaceOptions& options) {
   const std::vector<std::string> named = config::split_list(options.brokers, ',');
   const client::Names wanted(named.begin(), named.end());
   if (wanted.empty()) return bad_usage("--brokers: expected names such as broker-a,broker-b");
-  client::TopicPlacer placer(context.connections(), context.env.clock,
-                             {.settle = std::chrono::seconds(options.settle_seconds)});
+  client::TopicPlacer placer(context.connections(), context.env.clock, {.settle = options.settle});
   std::vector<client::SetLeader> sets;
   if (auto found = find_leaders(context, options.topic, sets); !found) return found;
   if (const auto route = context.route(options.topic);
@@ -116,24 +115,23 @@ Outcome place_topic(Context& context, const PlaceOptions& options) {
 
   std::vector<client::PlacedPart> parts;
   std::map<std::string, Placement> shown;
-  const bool is_done = wait_until(
-      context.env.stop, std::chrono::seconds(options.wait_seconds), std::chrono::seconds(1), [&] {
-        // If no NameServer responds, the known leaders are asked.
-        if (!parts.empty()) std::ignore = find_leaders(context, options.topic, sets);
-        if (!parts.empty()) placer.read(sets);
-        if (!placer.topics().contains(options.topic)) return true;
-        parts = placer.step(options.topic, wanted);
-        for (const client::PlacedPart& part : parts) {
-          if (part.waits_for.empty() || (shown.contains(part.set) && shown[part.set] == part.state))
-            continue;
-          shown[part.set] = part.state;
-          context.env.err << printable(fmt::format("{} is {}, and waits for {}.", part.set,
-                                                   to_string(part.state), part.waits_for))
-                          << '\n'
-                          << std::flush;
-        }
-        return client::is_complete(parts);
-      });
+  const bool is_done = wait_until(context.env.stop, options.wait, std::chrono::seconds(1), [&] {
+    // If no NameServer responds, the known leaders are asked.
+    if (!parts.empty()) std::ignore = find_leaders(context, options.topic, sets);
+    if (!parts.empty()) placer.read(sets);
+    if (!placer.topics().contains(options.topic)) return true;
+    parts = placer.step(options.topic, wanted);
+    for (const client::PlacedPart& part : parts) {
+      if (part.waits_for.empty() || (shown.contains(part.set) && shown[part.set] == part.state))
+        continue;
+      shown[part.set] = part.state;
+      context.env.err << printable(fmt::format("{} is {}, and waits for {}.", part.set,
+                                               to_string(part.state), part.waits_for))
+                      << '\n'
+                      << std::flush;
+    }
+    return client::is_complete(parts);
+  });
   if (!placer.topics().contains(options.topic)) return topic_not_found(options.topic);
   if (context.options.json) {
     print_json(context, {{"topic", options.topic}, {"placement", placement_json(parts)}});
@@ -203,14 +201,11 @@ void add_topic_place_command(Command topics, Context& context) {
       .type_name("NAME,...");
   command.add_flag("--accept-reordering", options->accepts_reordering,
                    "Also move an ordered topic, whose keys then change queues");
-  command
-      .add_option("--settle", options->settle_seconds,
-                  "Seconds within which all clients refresh routes and rebalance")
-      .between(1, 3600)
-      .show_default();
-  command.add_option("--wait", options->wait_seconds, "Seconds to wait for the end of the move")
-      .between(0, 604800)
-      .show_default();
+  command.add_duration("--settle", options->settle,
+                       "Time within which all clients refresh routes and rebalance",
+                       {.min = std::chrono::seconds(1), .max = std::chrono::hours(1)});
+  command.add_duration("--wait", options->wait, "How long to wait for the end of the move",
+                       {.max = std::chrono::days(7)});
 }
 
 }  // namespace gantry::cli

@@ -27,7 +27,8 @@ Result<std::chrono::milliseconds> read_duration(std::string_view text, const Dur
   const char* const end = text.data() + text.size();
   double number = 0;
   const auto [rest, error] = std::from_chars(text.data(), end, number);
-  const std::string suffix(rest, end);
+  std::string suffix(rest, end);
+  suffix.erase(0, suffix.find_first_not_of(' '));
   const auto unit = suffix.empty() ? range.bare_unit : parse_duration("1 " + suffix);
   if (error != std::errc() || !std::isfinite(number) || !unit) {
     return make_error(
@@ -176,6 +177,13 @@ void Command::add_flag(const std::string& names, bool& value, const std::string&
 void Command::add_flag(const std::string& names, std::optional<bool>& value,
                        const std::string& what) {
   app_->add_flag_function(names, [&value](std::int64_t count) { value = count > 0; }, what);
+}
+
+const CLI::Option* option_named(const CLI::App* command, const std::string& name) {
+  for (; command != nullptr; command = command->get_parent()) {
+    if (const CLI::Option* option = command->get_option_no_throw(name)) return option;
+  }
+  return nullptr;
 }
 
 Command add_family(Command parent, const std::string& name, const std::string& what) {

@@ -83,6 +83,9 @@ std::string duration_argument(std::chrono::milliseconds duration);
 // For each argument before it is parsed. The parser would split "[1,2]" into two values.
 std::string protect_brackets(std::string argument);
 
+// The option "--name" or "-n" of this command or of one above it, or null.
+const CLI::Option* option_named(const CLI::App* command, const std::string& name);
+
 // A family of commands, e.g. `topic`; one of them must be named.
 Command add_family(Command parent, const std::string& name, const std::string& what);
 

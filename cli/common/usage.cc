@@ -28,9 +28,18 @@ std::string command_listing(const CLI::App& parent) {
   const auto commands = subcommands_of(parent);
   std::size_t width = 0;
   for (const CLI::App* command : commands) width = std::max(width, command->get_name().size());
-  std::string text = "Commands:\n";
+  std::vector<std::string> groups;
   for (const CLI::App* command : commands) {
-    text += fmt::format("  {:<{}}  {}\n", command->get_name(), width, command->get_description());
+    if (std::ranges::count(groups, command->get_group()) == 0)
+      groups.push_back(command->get_group());
+  }
+  std::string text;
+  for (const std::string& group : groups) {
+    text += groups.size() == 1 ? "Commands:\n" : group + ":\n";
+    for (const CLI::App* command : commands) {
+      if (command->get_group() != group) continue;
+      text += fmt::format("  {:<{}}  {}\n", command->get_name(), width, command->get_description());
+    }
   }
   return text + fmt::format("For options and examples: {} COMMAND --help", command_path(parent));
 }

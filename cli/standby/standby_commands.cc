@@ -20,7 +20,8 @@ using client::SiteAction;
 
 struct StandbyOptions {
   BrokerFilter filter;
-  std::string to, file, wait = "2m";
+  std::string to, file;
+  std::chrono::milliseconds wait = std::chrono::minutes(2);
   bool yes = false, accept_loss = false, drill = false, give_up_missing = false;
   SurplusOptions surplus;
 };
@@ -97,9 +98,6 @@ class StandbyCommand {
   std::vector<client::SiteSet> sets() const { return selected_sets(site_, options_.filter); }
 
   Outcome look_up_site() {
-    const auto patience = parse_duration(options_.wait);
-    if (!patience) return bad_usage("--wait: " + patience.error().message);
-    patience_ = *patience;
     auto site = find_site(context_, options_.filter);
     if (!site) return std::unexpected(site.error());
     site_ = *std::move(site);
@@ -119,7 +117,7 @@ class StandbyCommand {
 
   Outcome choose_target() {
     Result<std::string> target;
-    wait_until(context_.env.stop, patience_, kSitePollPeriod, [&] {
+    wait_until(context_.env.stop, options_.wait, kSitePollPeriod, [&] {
       auto listed =
           client::site_sets(context_.connections(), site_.name_servers, options_.filter.cluster);
       if (listed && listed->size() >= site_.sets.size()) site_.sets = *std::move(listed);
@@ -139,7 +137,7 @@ class StandbyCommand {
                                        .cluster = options_.filter.cluster,
                                        .only_set = options_.filter.broker};
     for (const client::SiteSet& set : site_.sets) change.expected_sets.insert(set.name);
-    return {context_, site_, change, patience_};
+    return {context_, site_, change, options_.wait};
   }
 
   void describe_loss(const client::SiteProgress& progress) {
@@ -236,7 +234,6 @@ class StandbyCommand {
 
   Context& context_;
   StandbyOptions options_;
-  std::chrono::milliseconds patience_{};
   Site site_;
   PrivateFile file_;
   Json result_ = Json::object();
@@ -308,9 +305,7 @@ void add_standby_commands(Command app, Context& context) {
     command.add_flag("--give-up-missing", options->give_up_missing,
                      "Continue without the standby's members that do not respond");
   for (Command command : {exchange, promote, rejoin})
-    command.add_option("--wait", options->wait, "How long to wait for the broker sets")
-        .type_name("DURATION")
-        .show_default();
+    command.add_duration("--wait", options->wait, "How long to wait for the broker sets");
 }
 
 }  // namespace gantry::cli

@@ -19,11 +19,9 @@ using std::chrono::steady_clock;
 
 struct TopOptions {
   bool once = false;
-  double interval_s = 1;
+  milliseconds wanted_interval{1000};
 
-  milliseconds interval() const {
-    return std::max(milliseconds(static_cast<std::int64_t>(interval_s * 1000)), milliseconds(10));
-  }
+  milliseconds interval() const { return std::max(wanted_interval, milliseconds(10)); }
 };
 
 TopPage page_of(const TopData& data, TopOrder order) {
@@ -120,9 +118,8 @@ void add_top_command(Command app, Context& context) {
       });
   command.add_flag("--once", options->once,
                    "Print once and exit (the default if stdout is not a terminal)");
-  command.add_option("--interval", options->interval_s, "Refresh interval, seconds")
-      .positive()
-      .show_default();
+  command.add_duration("--interval", options->wanted_interval, "Refresh interval",
+                       {.min = milliseconds(1)});
 }
 
 }  // namespace gantry::cli

@@ -46,7 +46,7 @@ def commands(program, *words):
     yield name
     for names in re.findall(r"^  (-[-\w,]+)", text.partition("\nExamples")[0], re.M):
         yield from (f"{name} {flag}" for flag in names.split(","))
-    for word in re.findall(r"^  ([a-z][-\w]*)", text.partition("\nSubcommands:\n")[2].partition("\n\n")[0], re.M):
+    for word in re.findall(r"^  ([a-z][-\w]*)", "".join(re.findall(r"^\w[\w ]*commands:\n((?:.+\n)+)", text, re.M)), re.M):
         yield from commands(program, *words, word)
 
 

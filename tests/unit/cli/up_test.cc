@@ -97,6 +97,27 @@ TEST_F(UpTest, TheFirstFiveMinutes) {
   EXPECT_EQ(verified.code, 0) << verified.err;
 }
 
+TEST_F(UpTest, TheFirstTraceShowsTheDelivery) {
+  while_up([](const json& where) {
+    const auto gantry = [&](std::vector<std::string> arguments) {
+      arguments.insert(arguments.begin(), {"--namesrv", where["namesrv"], "--timeout", "1m"});
+      const Ran ran = run_gantry(arguments);
+      EXPECT_EQ(ran.code, 0) << ran.err;
+      return ran.out;
+    };
+    gantry({"topic", "create", "demo", "--queues", "1"});
+    gantry({"produce", "demo", "first", "--key", "k"});
+    gantry({"produce", "demo", "--tag", "-o", "json"});
+    EXPECT_EQ(gantry({"consume", "demo", "--body", "--group", "readers", "--limit", "1"}),
+              "first\n");
+    EXPECT_THAT(gantry({"message", "trace", "k"}), testing::ContainsRegex("delivered +readers"));
+    // This command has its own -o, for the offset.
+    EXPECT_THAT(
+        gantry({"message", "get", "-t", "demo", "-q", "broker-a:0", "-o", "1", "-o", "json"}),
+        testing::AllOf(HasSubstr(R"("tag": "-o")"), HasSubstr(R"("body": "json")")));
+  });
+}
+
 TEST_F(UpTest, ASecondOneOnTheSameDataSaysThatOneIsRunning) {
   while_up([this](const json& where) {
     const std::string namesrv = where["namesrv"];

@@ -70,6 +70,7 @@ const std::vector<Words> kCommands = {
     {"migrate", "switch"},
     {"migrate", "back"},
     {"migrate", "finish"},
+    {"version"},
     {"help"},
 };
 
@@ -255,7 +256,8 @@ TEST(Completion, KnowsAllCommandsAndOptions) {
   for (const auto* shell : {"bash", "zsh", "fish"}) {
     const Ran ran = run_gantry({"completion", shell});
     EXPECT_EQ(ran.code, 0);
-    for (const auto* word : {"reset-offset", "namesrv", "warmup", "verify", "'topic create'"}) {
+    for (const auto* word :
+         {"reset-offset", "namesrv", "warmup", "verify", "limit", "output", "'topic create'"}) {
       EXPECT_THAT(ran.out, HasSubstr(word)) << shell;
     }
   }
