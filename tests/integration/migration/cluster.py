@@ -109,7 +109,8 @@ def send(client, topic, properties="", body=b"message"):
 
 
 def commit(client, group, topic, offset):
-    assert client.call(request_codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {}, json.dumps({"groupName": group}).encode()).code == 0
+    config = json.dumps({"groupName": group}).encode()
+    assert client.call(request_codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {}, config).code == 0
     header = {"consumerGroup": group, "topic": topic, "queueId": "0", "commitOffset": str(offset)}
     client.call(request_codes.UPDATE_CONSUMER_OFFSET, header)
 

@@ -61,8 +61,9 @@ class Clients:
             until(f"all of {topic}", lambda sent=sent, got=got, stopped=stopped: stopped and set(got) >= set(sent), 150)
             print(f"{topic}: {len(sent)} sent, {len(got) - len(set(got))} repeated, {len(self.numbers['failed', topic])} failed")
             assert topic == "ordered" or not self.numbers["failed", topic]
+        got = dict.fromkeys(self.numbers["got", "ordered"])
         for key in range(KEYS):
-            firsts = [number for number in dict.fromkeys(self.numbers["got", "ordered"]) if number % KEYS == key and number != LAST]
+            firsts = [number for number in got if number % KEYS == key and number != LAST]
             assert firsts == sorted(firsts), f"key {key} lost its order"
 
 
