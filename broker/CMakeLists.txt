@@ -154,6 +154,7 @@ gantry_library(NAME broker_app
     messaging/client/client_manager.cc
     messaging/client/consumer_reports.cc
     messaging/client/group_resolver.cc
+    messaging/client/member_subscriptions.cc
     messaging/client/pull_rules.cc
     messaging/client/subscription_replicator.cc
     messaging/history/delivery_recorder.cc
@@ -245,6 +246,8 @@ gantry_library(NAME broker_app
     messaging/trace/lag_reasons.cc
     messaging/trace/message_copy.cc
     messaging/trace/message_tracer.cc
+    messaging/trace/progress_sampler.cc
+    messaging/trace/subscription_conflict.cc
     messaging/trace/timeline.cc
     messaging/transaction/apache_handover.cc
     messaging/transaction/check_rule.cc

@@ -105,6 +105,8 @@ gantry_library(NAME cli
     doctor/doctor_command.cc
     doctor/doctor_rules.cc
     doctor/doctor_survey.cc
+    doctor/group_rules.cc
+    doctor/producer_rules.cc
     doctor/site_rules.cc
     migrate/copy_metadata.cc
     migrate/copy_users.cc

@@ -152,6 +152,7 @@ class BrokerStats {
   // These count the delayed, half and unacknowledged messages that were dropped because their topic
   // or group was deleted.
   std::uint64_t dropped_with_topic = 0, dropped_with_group = 0;
+  std::uint64_t state_differences = 0;  // comparisons with the leader's state that have failed
   std::uint64_t put_messages = 0, put_bytes = 0, put_failed = 0;
   std::uint64_t get_messages = 0, get_bytes = 0, get_found = 0, get_miss = 0;
   std::int64_t put_entire_time_max_ms = 0, get_entire_time_max_ms = 0;

@@ -4,8 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <map>
+#include <utility>
 
 #include "base/ascii.h"
 #include "cli/commands/find_messages.h"
@@ -27,6 +29,7 @@ std::string result_of(std::string_view success) { return is_true(success) ? "ok"
 // A consumer writes two lines, which share a request id.
 std::optional<ClientStep> read_line(const std::vector<std::string_view>& f, std::string_view id,
                                     std::map<std::string, ClientStep, std::less<>>& consumed) {
+  using Kind = ClientStep::Kind;
   const auto is = [&](std::string_view kind, std::size_t fields) {
     return f.front() == kind && f.size() >= fields;
   };
@@ -34,23 +37,18 @@ std::optional<ClientStep> read_line(const std::vector<std::string_view>& f, std:
     return f[message_id] == id || (f.size() > keys && f[keys].find(id) != std::string_view::npos);
   };
   if (is("Pub", 14) && of(5, 7)) {
-    return ClientStep{number(f[1]),       "sent",          std::string(f[3]), {},
-                      std::string(f[10]), result_of(f[13])};
+    return ClientStep{number(f[1]), Kind::kSent,        std::string(f[3]),
+                      {},           std::string(f[10]), result_of(f[13])};
   }
   if (is("SubBefore", 8) && of(5, 7)) {
-    consumed[std::string(f[4])] = {number(f[1]), "consumed", std::string(f[3]), {}, {}, {}};
-    const std::int64_t returns = number(f[6]);
-    return ClientStep{number(f[1]),
-                      returns == 0 ? "received" : fmt::format("received again ({})", returns),
-                      std::string(f[3]),
-                      {},
-                      {},
-                      {}};
+    consumed[std::string(f[4])] = {number(f[1]), Kind::kConsumed, std::string(f[3]), {}, {}, {}};
+    return ClientStep{number(f[1]), Kind::kReceived, std::string(f[3]), {}, {}, {},
+                      {},           number(f[6])};
   }
   if (is("SubAfter", 6) && of(2, 5)) {
     ClientStep step;
     if (const auto before = consumed.find(f[1]); before != consumed.end()) step = before->second;
-    step.what = "consumed";
+    step.kind = Kind::kConsumed;
     if (f.size() > 8) {
       step.time_ms = number(f[7]);
       step.group = f[8];
@@ -60,7 +58,7 @@ std::optional<ClientStep> read_line(const std::vector<std::string_view>& f, std:
     return step;
   }
   if (is("EndTransaction", 13) && of(5, 7)) {
-    return ClientStep{number(f[1]), "transaction ended", std::string(f[3]), {},
+    return ClientStep{number(f[1]), Kind::kTransactionEnded, std::string(f[3]), {},
                       {},           std::string(f[11])};
   }
   return std::nullopt;
@@ -84,16 +82,25 @@ std::vector<ClientStep> steps_of(const std::vector<Message>& traces, std::string
 
 }  // namespace
 
-std::expected<std::vector<ClientStep>, Failure> client_steps(Context& context,
-                                                             const std::string& trace_topic,
-                                                             const std::string& id) {
+std::string_view ClientStep::name() const {
+  constexpr std::array<std::string_view, 4> kNames = {"sent", "received", "consumed",
+                                                      "transaction ended"};
+  return kNames[std::to_underlying(kind)];
+}
+
+std::string ClientStep::what() const {
+  return returns == 0 ? std::string(name()) : fmt::format("received again ({})", returns);
+}
+
+std::expected<ClientSteps, Failure> client_steps(Context& context, const std::string& trace_topic,
+                                                 const std::string& id) {
   client::Broker::Query query;
   query.topic = trace_topic;
   query.value = id;
-  query.count_max = 64;
+  query.count_max = ClientSteps::kTracesMax;
   const auto traces = query_brokers(context, query);
   if (!traces) return std::unexpected(traces.error());
-  return steps_of(*traces, id);
+  return ClientSteps{steps_of(*traces, id), traces->size() >= ClientSteps::kTracesMax};
 }
 
 bool has_client_traces(Context& context, const std::string& topic, const std::string& id) {

@@ -11,19 +11,32 @@
 namespace gantry::cli {
 
 struct ClientStep {
+  enum class Kind : std::uint8_t { kSent, kReceived, kConsumed, kTransactionEnded };
+
   std::int64_t time_ms = 0;
-  std::string what;
+  Kind kind = Kind::kSent;
   std::string group;
   std::string client;
   std::string ms;  // the duration
   std::string result;
   std::string message_id{};
+  std::int64_t returns = 0;  // for kReceived: how often the message was received before
+
+  bool is_of_producer() const { return kind == Kind::kSent || kind == Kind::kTransactionEnded; }
+  std::string_view name() const;  // of its kind
+  std::string what() const;       // the name, or "received again (2)"
 };
 
-// Returns the steps of the messages with this id or key, oldest first.
-std::expected<std::vector<ClientStep>, Failure> client_steps(Context& context,
-                                                             const std::string& trace_topic,
-                                                             const std::string& id);
+struct ClientSteps {
+  static constexpr std::size_t kTracesMax = 64;  // for each broker set
+
+  std::vector<ClientStep> steps;  // oldest first
+  bool is_incomplete = false;
+};
+
+// Returns the steps of the messages with this id or key.
+std::expected<ClientSteps, Failure> client_steps(Context& context, const std::string& trace_topic,
+                                                 const std::string& id);
 
 // Whether the newest message with this key in `topic` is a trace.
 bool has_client_traces(Context& context, const std::string& topic, const std::string& id);

@@ -3,6 +3,9 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+#include <set>
+
 #include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
@@ -18,6 +21,14 @@ struct LagCauses {
   std::vector<std::pair<std::string, protocol::LagReason>> reasons;  // each with its broker set
   std::int64_t oldest_ms = 0;
   std::string quota;
+  std::map<std::string, protocol::TopicFilters> subscriptions{};  // by client id
+  std::set<std::string> notes{};                                  // why reasons can be missing
+  bool is_ordered = false;
+
+  bool has(protocol::LagCause cause) const {
+    return std::ranges::any_of(reasons,
+                               [&](const auto& one) { return one.second.reason == cause; });
+  }
 };
 
 // Also adds the stored subscriptions of an offline group to `members`.
@@ -28,11 +39,18 @@ LagCauses collect_causes(Context& context, const std::string& name, const GroupI
     auto explained = client::explain_group(context.broker(node.address), name);
     if (!explained) {
       if (explained.error().code != ErrorCode::kUnsupported)
-        context.warn(explained.error().message);
+        causes.notes.insert(
+            fmt::format("{} gave no reasons: {}.", node.name, explained.error().message));
       continue;
     }
     for (auto& reason : explained->reasons)
       causes.reasons.emplace_back(node.name, std::move(reason));
+    for (const protocol::Subscribers& subscribers : explained->subscribers) {
+      for (const std::string& id : subscribers.client_ids)
+        causes.subscriptions.try_emplace(id, subscribers.filters);
+    }
+    causes.notes.insert(explained->notes.begin(), explained->notes.end());
+    causes.is_ordered = causes.is_ordered || explained->is_ordered;
     const std::int64_t oldest_ms = explained->oldest_waiting_ms;
     if (oldest_ms > 0 && (causes.oldest_ms == 0 || oldest_ms < causes.oldest_ms))
       causes.oldest_ms = oldest_ms;
@@ -43,13 +61,16 @@ LagCauses collect_causes(Context& context, const std::string& name, const GroupI
       members.subscriptions.emplace(topic, std::move(stored));
     }
   }
+  std::ranges::stable_partition(causes.reasons,
+                                [](const auto& one) { return is_root_cause(one.second.reason); });
   return causes;
 }
 
 Json reasons_json(const LagCauses& causes) {
   Json list = Json::array();
   for (const auto& [broker, reason] : causes.reasons) {
-    list.push_back({{"reason", reason.reason},
+    list.push_back({{"reason", name_of(reason.reason)},
+                    {"kind", json_kind(name_of(reason.reason))},
                     {"topic", reason.topic},
                     {"broker", broker},
                     {"queue", reason.queue},
@@ -62,20 +83,37 @@ Json reasons_json(const LagCauses& causes) {
 std::string reasons_text(const LagCauses& causes) {
   Table table({{"REASON"}, {"TOPIC"}, {"WHERE"}, {"MESSAGE"}, {"DETAIL"}});
   for (const auto& [broker, reason] : causes.reasons) {
-    table.add({reason.reason, reason.topic,
+    table.add({std::string(name_of(reason.reason)), reason.topic,
                reason.queue < 0 ? broker : fmt::format("{}:{}", broker, reason.queue),
                reason.message_id.empty() ? "-" : reason.message_id, reason.detail});
   }
   return table.rows() > 0 ? '\n' + table.text() : std::string();
 }
 
-Json members_json(const GroupMembers& members) {
+std::string member_subscriptions_text(const LagCauses& causes) {
+  if (!causes.has(protocol::LagCause::kSubscriptionsDiffer)) return {};
+  Table table({{"CLIENT"}, {"TOPIC"}, {"SUBSCRIPTION"}});
+  for (const auto& [id, filters] : causes.subscriptions) {
+    if (filters.empty()) table.add({id, "-", "-"});
+    for (const auto& [topic, filter] : filters)
+      table.add({id, topic, fmt::format("{} {}", filter.type, filter.expression)});
+  }
+  return '\n' + table.text();
+}
+
+Json members_json(const GroupMembers& members, const LagCauses& causes) {
   Json list = Json::array();
   for (const protocol::ClientConnection& member : members.members) {
     list.push_back({{"clientId", member.client_id},
                     {"address", member.client_addr},
                     {"language", protocol::language_name(member.language)},
                     {"version", member.version}});
+    const auto own = causes.subscriptions.find(member.client_id);
+    if (own == causes.subscriptions.end()) continue;
+    Json& subscriptions = list.back()["subscriptions"] = Json::array();
+    for (const auto& [topic, filter] : own->second)
+      subscriptions.push_back(
+          {{"topic", topic}, {"type", filter.type}, {"expression", filter.expression}});
   }
   return list;
 }
@@ -181,7 +219,7 @@ std::string description_text(const std::string& name, const GroupInfo& group,
                  std::to_string(member.version)});
   }
   if (clients.rows() > 0) text += '\n' + clients.text();
-  return text + reasons_text(causes);
+  return text + member_subscriptions_text(causes) + reasons_text(causes);
 }
 
 }  // namespace
@@ -199,23 +237,31 @@ Outcome describe_group(Context& context, const std::string& name) {
                              members->members.size()));
   }
   const LagCauses causes = collect_causes(context, name, *group, *members);
+  for (const std::string& note : causes.notes) context.warn(note);
   if (context.options.json) {
-    print_json(context, {{"group", name},
-                         {"online", !members->members.empty()},
-                         {"model", model_text(*members)},
-                         {"consumeType", type_text(*members)},
-                         {"lag", total_lag(*stats)},
-                         {"offsetDifference", total_offset_difference(*stats)},
-                         {"lagEstimated", is_lag_estimated(*stats)},
-                         {"oldestWaitingMs", causes.oldest_ms},
-                         {"throttledBy", causes.quota},
-                         {"reasons", reasons_json(causes)},
-                         {"tps", stats->consume_tps},
-                         {"config", config_json(group->config)},
-                         {"lagByTopic", lag_by_topic(*stats)},
-                         {"queues", queues_json(*stats, owners)},
-                         {"subscriptions", subscriptions_json(*members)},
-                         {"members", members_json(*members)}});
+    const bool is_up_to_date = total_lag(*stats) == 0 && causes.reasons.empty() &&
+                               causes.quota.empty() && causes.notes.empty();
+    print_json(context,
+               {{"group", name},
+                {"online", !members->members.empty()},
+                {"model", model_text(*members)},
+                {"consumeType", type_text(*members)},
+                {"lag", total_lag(*stats)},
+                {"offsetDifference", total_offset_difference(*stats)},
+                {"lagEstimated", is_lag_estimated(*stats)},
+                {"oldestWaitingMs", causes.oldest_ms},
+                {"throttledBy", causes.quota},
+                {"reasons", reasons_json(causes)},
+                {"tps", stats->consume_tps},
+                {"config", config_json(group->config)},
+                {"lagByTopic", lag_by_topic(*stats)},
+                {"queues", queues_json(*stats, owners)},
+                {"subscriptions", subscriptions_json(*members)},
+                {"members", members_json(*members, causes)},
+                {"upToDate", is_up_to_date},
+                {"notes", causes.notes},
+                {"ordered", causes.is_ordered || group->config.consume_message_orderly},
+                {"subscriptionsDiffer", causes.has(protocol::LagCause::kSubscriptionsDiffer)}});
     return {};
   }
   context.env.out << description_text(name, *group, *members, *stats, owners, causes);

@@ -106,7 +106,12 @@ void ask_for_client_traces(Context& context, const TraceOptions& options, TraceR
   auto steps = client_steps(context, options.trace_topic,
                             by_offset_id ? report.messages[0].message.id : options.id);
   if (steps) {
-    report.steps = *std::move(steps);
+    report.steps = std::move(steps->steps);
+    if (steps->is_incomplete) {
+      report.is_incomplete = true;
+      report.notes.insert(
+          fmt::format("Only {} of the clients' traces were read.", ClientSteps::kTracesMax));
+    }
     report.searched.push_back("the clients' traces in " + options.trace_topic);
   } else if (steps.error().code != ExitCode::kNotFound ||
              options.trace_topic != kDefaultTraceTopic) {
@@ -115,17 +120,18 @@ void ask_for_client_traces(Context& context, const TraceOptions& options, TraceR
     if (report.searched.empty() && !report.failure) report.failure = steps.error();
   }
   std::erase_if(report.steps, [&](const ClientStep& step) {
-    return !options.group.empty() && step.group != options.group && step.what != "sent" &&
-           step.what != "transaction ended";
+    return !options.group.empty() && step.group != options.group && !step.is_of_producer();
   });
 }
 
 Json merged_events(const protocol::MessageTrace& message, const std::vector<ClientStep>& steps) {
   std::multimap<std::int64_t, Json> by_time;
-  const auto add = [&](const protocol::TraceEvent& event, std::string_view source) {
+  const auto add = [&](const protocol::TraceEvent& event, std::string_view name,
+                       std::string_view text, std::string_view source) {
     by_time.emplace(event.time_ms,
                     Json{{"timeMs", event.time_ms},
-                         {"event", event.event},
+                         {"event", text},
+                         {"kind", json_kind(name)},
                          {"group", event.group},
                          {"client", event.client.empty() ? event.address : event.client},
                          {"address", event.address},
@@ -134,19 +140,21 @@ Json merged_events(const protocol::MessageTrace& message, const std::vector<Clie
   };
   const auto add_steps = [&](bool of_sends) {
     for (const ClientStep& step : steps) {
-      if (step.message_id != message.id || (step.what == "sent") != of_sends) continue;
+      if (step.message_id != message.id || (step.kind == ClientStep::Kind::kSent) != of_sends)
+        continue;
       add({step.time_ms,
-           step.what,
+           {},
            step.ms.empty() ? step.result : fmt::format("{}, {} ms", step.result, step.ms),
            step.group,
            {},
            step.client},
-          "client");
+          step.name(), step.what(), "client");
     }
   };
   // Events of the same millisecond keep this order.
   add_steps(true);
-  for (const protocol::TraceEvent& event : message.events) add(event, "broker");
+  for (const protocol::TraceEvent& event : message.events)
+    add(event, name_of(event.event), name_of(event.event), "broker");
   add_steps(false);
   Json events = Json::array();
   for (auto& [time_ms, event] : by_time) events.push_back(std::move(event));
@@ -157,7 +165,8 @@ Json report_json(const std::string& id, const TraceReport& report) {
   Json steps = Json::array(), messages = Json::array();
   for (const ClientStep& step : report.steps) {
     steps.push_back({{"time", format_time(step.time_ms)},
-                     {"what", step.what},
+                     {"what", step.what()},
+                     {"kind", json_kind(step.name())},
                      {"group", step.group},
                      {"client", step.client},
                      {"ms", step.ms},
@@ -166,7 +175,10 @@ Json report_json(const std::string& id, const TraceReport& report) {
   for (const auto& [broker, message] : report.messages) {
     Json groups = Json::array();
     for (const auto& [state, detail, group] : message.states)
-      groups.push_back({{"group", group}, {"state", state}, {"detail", detail}});
+      groups.push_back({{"group", group},
+                        {"state", name_of(state)},
+                        {"kind", json_kind(name_of(state))},
+                        {"detail", detail}});
     messages.push_back({{"id", message.id},
                         {"offsetId", message.offset_id},
                         {"topic", message.topic},
@@ -184,6 +196,24 @@ Json report_json(const std::string& id, const TraceReport& report) {
           {"next", report.next}};
 }
 
+// The state that a group's last event already tells.
+std::optional<protocol::MessageState> state_after(protocol::EventKind event) {
+  using protocol::EventKind;
+  using protocol::MessageState;
+  switch (event) {
+    case EventKind::kFilteredOut:
+      return MessageState::kFilteredOut;
+    case EventKind::kAcknowledged:
+      return MessageState::kAcknowledged;
+    case EventKind::kCommitted:
+      return MessageState::kCommitted;
+    case EventKind::kDeadLettered:
+      return MessageState::kDeadLettered;
+    default:
+      return std::nullopt;
+  }
+}
+
 void print_trace(Context& context, const TraceReport& report) {
   for (const auto& [broker, message] : report.messages) {
     if (report.messages.size() > 1) {
@@ -192,15 +222,16 @@ void print_trace(Context& context, const TraceReport& report) {
                       << '\n';
     }
     Table table({{"TIME"}, {"EVENT"}, {"GROUP"}, {"CLIENT"}, {"DETAIL"}});
-    std::map<std::string, std::string> last_events;  // by group
     for (const Json& event : merged_events(message, report.steps)) {
       const auto text = [&](const char* name) { return event[name].get<std::string>(); };
       table.add({format_time(event["timeMs"].get<std::int64_t>()), text("event"), text("group"),
                  text("client"), text("detail")});
-      if (text("source") == "broker") last_events[text("group")] = text("event");
     }
+    std::map<std::string, protocol::EventKind> last_events;  // by group
+    for (const protocol::TraceEvent& event : message.events) last_events[event.group] = event.event;
     for (const auto& [state, detail, group] : message.states) {
-      if (group.empty() || last_events[group] != state) table.add({"", state, group, "", detail});
+      if (group.empty() || state_after(last_events[group]) != state)
+        table.add({"", std::string(name_of(state)), group, "", detail});
     }
     context.env.out << table.text();
   }

@@ -34,11 +34,16 @@ std::expected<GroupMap, Failure> collect_groups(Context& context,
 std::expected<GroupInfo, Failure> find_group(Context& context, std::string_view group) {
   const auto masters = context.masters();
   if (!masters) return std::unexpected(masters.error());
-  auto groups = collect_groups(context, *masters);
-  if (!groups) return std::unexpected(groups.error());
-  const auto found = groups->find(group);
-  if (found == groups->end()) return group_not_found(group);
-  return std::move(found->second);
+  GroupInfo found;
+  for (const BrokerNode& node : *masters) {
+    auto config = context.broker(node.address).find_group(group);
+    if (!config) return fail(config.error());
+    if (!*config) continue;
+    if (found.brokers.empty()) found.config = std::move(**config);
+    found.brokers.push_back(node);
+  }
+  if (found.brokers.empty()) return group_not_found(group);
+  return found;
 }
 
 std::expected<GroupMembers, Failure> collect_members(Context& context, const std::string& group,

@@ -2,8 +2,11 @@
 // Output for programs. Include from .cc files only.
 #pragma once
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <ostream>
+#include <string>
+#include <string_view>
 
 #include "cli/common/context.h"
 
@@ -19,6 +22,13 @@ inline std::string to_line(const Json& document) {
 
 inline void print_json(Context& context, const Json& document) {
   context.env.out << document.dump(2, ' ', false, Json::error_handler_t::replace) << '\n';
+}
+
+// The value of a "kind" key for a state's name: "filtered out" becomes "filtered-out".
+inline std::string json_kind(std::string_view name) {
+  std::string kind(name);
+  std::ranges::replace(kind, ' ', '-');
+  return kind;
 }
 
 }  // namespace gantry::cli

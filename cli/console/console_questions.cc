@@ -10,7 +10,7 @@ std::vector<ConsoleQuestion> console_questions() {
   // clang-format off
   return {
       {"top", {"top", "--once"}},
-      {"doctor", {"doctor"}},
+      {"doctor", {"doctor"}, {}, {"group"}},
       {"brokers", {"cluster"}},
       {"members", {"cluster", "members"}, {}, {"broker"}},
       {"trends", {"trends"}, {}, {"topic", "group"}},

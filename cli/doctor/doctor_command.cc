@@ -17,6 +17,7 @@ namespace {
 
 struct DoctorOptions {
   std::string patience = "5m";
+  std::string group;
   bool strict = false;
 };
 
@@ -30,7 +31,9 @@ void print_for_programs(Context& context, const std::vector<Finding>& findings) 
   for (const auto& [severity, check, subject, what, remedy] : findings) {
     list.push_back({{"severity", severity_name(severity)},
                     {"check", check},
-                    {"subject", subject},
+                    {"subject", subject.text()},
+                    {"subjectKind", subject.json_kind()},
+                    {"subjectName", subject.name},
                     {"what", what},
                     {"remedy", remedy}});
   }
@@ -41,7 +44,8 @@ void print_for_people(Context& context, const Survey& survey,
                       const std::vector<Finding>& findings) {
   for (const auto& [severity, check, subject, what, remedy] : findings) {
     context.env.out << fmt::format("{}: {} [{}]\n  {}\n  Next: {}\n\n", severity_name(severity),
-                                   printable(subject), check, printable(what), printable(remedy));
+                                   printable(subject.text()), check, printable(what),
+                                   printable(remedy));
   }
   context.env.out << fmt::format("Brokers: {}. Topics: {}. Groups: {}. Findings: {}.\n",
                                  survey.brokers.size(), survey.topics.size(), survey.groups.size(),
@@ -51,7 +55,8 @@ void print_for_people(Context& context, const Survey& survey,
 Outcome examine(Context& context, const DoctorOptions& options) {
   const auto patience = parse_duration(options.patience);
   if (!patience) return bad_usage("--max-wait: " + patience.error().message);
-  const auto survey = survey_cluster(context);
+  const auto survey =
+      options.group.empty() ? survey_cluster(context) : survey_group(context, options.group);
   if (!survey) return std::unexpected(survey.error());
   const std::vector<Finding> findings = diagnose(*survey, patience->count());
   if (context.options.json) {
@@ -71,6 +76,7 @@ void add_doctor_command(Command app, Context& context) {
   auto options = std::make_shared<DoctorOptions>();
   Command command = add_command(app, context, "doctor", "Check the cluster for problems and risks",
                                 "  gantry doctor\n"
+                                "  gantry doctor --group billing\n"
                                 "  gantry doctor --max-wait 30s --strict --json\n",
                                 [&context, options] { return examine(context, *options); });
   command
@@ -78,6 +84,9 @@ void add_doctor_command(Command app, Context& context) {
                   "Warn if a message has been unconsumed for longer than this")
       .type_name("DURATION")
       .show_default();
+  command.add_option("-g,--group", options->group, "Check only this consumer group")
+      .not_empty()
+      .type_name("GROUP");
   command.add_flag("--strict", options->strict, "Exit with code 1 on warnings, too");
 }
 

@@ -10,10 +10,11 @@
 #include "base/ascii.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/text.h"
+#include "cli/doctor/group_rules.h"
+#include "cli/doctor/producer_rules.h"
 #include "cli/doctor/site_rules.h"
 #include "config/unsupported_settings.h"
 #include "protocol/group_topics.h"
-#include "protocol/version.h"
 
 namespace gantry::cli {
 namespace {
@@ -24,7 +25,6 @@ using Findings = std::vector<Finding>;
 constexpr std::int64_t kClockSpreadMsMax = 2000;
 constexpr std::int64_t kSkewMessagesMin = 1000;  // fewer are uneven by chance
 constexpr std::int64_t kSkewFactor = 4;
-constexpr std::int32_t kOldestTestedJava = 393;  // V4_9_0
 
 // The doctor also examines Apache RocketMQ, which has no such key.
 bool is_gantry(const BrokerFacts& broker) { return broker.settings.contains("raftListenPort"); }
@@ -36,7 +36,7 @@ bool ignores_reserve_time(const BrokerFacts& broker) {
 
 void check_tiering(const BrokerFacts& broker, const protocol::TierStatus& tier, Findings& out) {
   constexpr double kPendingFilesMax = 4;
-  const std::string subject = "broker " + broker.node.address;
+  const Subject subject{Subject::kBroker, broker.node.address};
   if (tier.recovery_overdue) {
     out.push_back(
         {kProblem, "tier-recovery-point", subject,
@@ -76,7 +76,9 @@ void check_member_settings(const std::vector<BrokerFacts>& brokers, const std::s
           fmt::format("'{}' on {}", value_of(broker.settings, key), broker.node.address));
     }
     if (values.size() <= 1) return;
-    out.push_back({kWarning, rule, "broker set " + set,
+    out.push_back({kWarning,
+                   rule,
+                   {Subject::kBrokerSet, set},
                    fmt::format("The members disagree on {}: {}.", key, fmt::join(members, ", ")),
                    fmt::format("Give every member the same value. {}", consequence)});
   };
@@ -93,7 +95,7 @@ void check_member_settings(const std::vector<BrokerFacts>& brokers, const std::s
 }
 
 void check_corruption(const BrokerFacts& broker, Findings& out) {
-  const std::string subject = "broker " + broker.node.address;
+  const Subject subject{Subject::kBroker, broker.node.address};
   if (!broker.damage.empty()) {
     out.push_back(
         {kProblem, "store-corrupt", subject,
@@ -110,7 +112,9 @@ void check_corruption(const BrokerFacts& broker, Findings& out) {
 void check_attributes(const TopicFacts& topic, Findings& out) {
   for (const auto& [key, value] : topic.attributes) {
     if (const auto consequence = config::consequence_of_attribute(key, value)) {
-      out.push_back({kWarning, "unsupported-setting", "topic " + topic.name,
+      out.push_back({kWarning,
+                     "unsupported-setting",
+                     {Subject::kTopic, topic.name},
                      fmt::format("{}={} is not supported. {}.", key, value, *consequence),
                      "Set topicRetentionEnable=true, or remove the attribute."});
     }
@@ -118,7 +122,7 @@ void check_attributes(const TopicFacts& topic, Findings& out) {
 }
 
 void check_broker(const BrokerFacts& broker, Findings& out) {
-  const std::string subject = "broker " + broker.node.address;
+  const Subject subject{Subject::kBroker, broker.node.address};
   if (!broker.error.empty()) {
     return out.push_back(
         {kProblem, "no-answer", subject,
@@ -134,6 +138,12 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
     }
   }
   check_corruption(broker, out);
+  if (broker.state_differs) {
+    out.push_back({kProblem, "state-differs", subject,
+                   "Its replicated state differs from the leader's.",
+                   "Remove the member, keep its store for a bug report, and let it join again with "
+                   "an empty one."});
+  }
   if (broker.tier) check_tiering(broker, *broker.tier, out);
   const auto reaches = [&](std::string_view key) {
     const double limit = number_of(broker.settings, key);
@@ -155,7 +165,7 @@ void check_broker(const BrokerFacts& broker, Findings& out) {
   }
 }
 
-void check_settings(const BrokerFacts& leader, const std::string& subject, Findings& out) {
+void check_settings(const BrokerFacts& leader, const Subject& subject, Findings& out) {
   const auto is_on = [&](std::string_view key) { return is_true(value_of(leader.settings, key)); };
   if (is_on("autoCreateTopicEnable")) {
     out.push_back({kAdvice, "auto-create", subject,
@@ -171,8 +181,7 @@ void check_settings(const BrokerFacts& leader, const std::string& subject, Findi
   }
 }
 
-void check_members(const membership_client::SetState& set, const std::string& subject,
-                   Findings& out) {
+void check_members(const membership_client::SetState& set, const Subject& subject, Findings& out) {
   for (const membership_client::SetMember& member : set.members) {
     if (!member.voter || member.self || (member.follows && member.connected)) continue;
     out.push_back(
@@ -196,7 +205,7 @@ void check_sets(const std::vector<BrokerFacts>& brokers, Findings& out) {
     if (broker.node.master()) leader = &broker;
   }
   for (const auto& [name, leader] : leaders) {
-    const std::string subject = "broker set " + name;
+    const Subject subject{Subject::kBrokerSet, name};
     if (leader == nullptr) {
       out.push_back({kProblem, "no-leader", subject,
                      "The broker set has no leader, so it accepts no messages.",
@@ -217,7 +226,9 @@ void check_clocks(const std::vector<BrokerFacts>& brokers, Findings& out) {
   const auto& [earliest_ms, slow] = *clocks.begin();
   const auto& [latest_ms, fast] = *clocks.rbegin();
   if (latest_ms - earliest_ms <= kClockSpreadMsMax) return;
-  out.push_back({kWarning, "clocks", "cluster",
+  out.push_back({kWarning,
+                 "clocks",
+                 {Subject::kCluster},
                  fmt::format("The clock of {} is {} ahead of that of {}. Delivery times and "
                              "retention depend on them.",
                              fast, format_age(latest_ms - earliest_ms), slow),
@@ -229,11 +240,13 @@ void check_topic(const TopicFacts& topic, Findings& out) {
   if (protocol::is_dlq_topic(topic.name) && total > 0) {
     const std::string group = topic.name.substr(protocol::kDlqTopicPrefix.size());
     return out.push_back(
-        {kWarning, "dead-letters", "group " + group,
+        {kWarning,
+         "dead-letters",
+         {Subject::kGroup, group},
          fmt::format("The group has dead-lettered {} of its messages.", format_count(total)),
          "gantry dlq list " + group});
   }
-  const std::string subject = "topic " + topic.name;
+  const Subject subject{Subject::kTopic, topic.name};
   if (topic.unreadable_queues > 0) {
     out.push_back({kProblem, "unreadable-queues", subject,
                    fmt::format("Consumers do not read {} of the queues that producers write to.",
@@ -263,62 +276,6 @@ void check_topic(const TopicFacts& topic, Findings& out) {
   }
 }
 
-void check_symptoms(const GroupFacts& group, Findings& out) {
-  const std::string subject = "group " + group.name;
-  if (group.stuck && group.throttled_by.empty()) {
-    out.push_back({kWarning, "stuck-consumer", subject,
-                   fmt::format("A consumer is stuck on topic {}: {}.", group.stuck->topic,
-                               group.stuck->detail),
-                   "Find the consumer and the message: gantry group describe " + group.name});
-  }
-  if (const auto& filter = group.unmatched_filter) {
-    out.push_back(
-        {kWarning, "filter-matches-nothing", subject,
-         fmt::format("Its filter on topic {} may be wrong: {}.", filter->topic, filter->detail),
-         "Compare its subscription with the tags and properties that producers set."});
-  }
-}
-
-void check_group(const GroupFacts& group, std::int64_t patience_ms, Findings& out) {
-  const std::string subject = "group " + group.name;
-  check_symptoms(group, out);
-  if (group.missed > 0) {
-    out.push_back({kProblem, "missed-messages", subject,
-                   fmt::format("Retention has deleted {} messages before the group consumed them.",
-                               format_count(group.missed)),
-                   "Raise fileReservedTime, or delete the group if nobody needs it."});
-  }
-  if (group.lag > 0 && group.waiting_ms >= patience_ms) {
-    const std::string backlog =
-        fmt::format("Consumer lag is {}, and the oldest message has waited for {}.",
-                    format_count(group.lag), format_age(group.waiting_ms));
-    if (!group.throttled_by.empty()) {
-      out.push_back(
-          {kWarning, "throttled", subject,
-           fmt::format("The quota of {} limits the group. {}", group.throttled_by, backlog),
-           "More consumers will not help. Raise the limit that gantry quota list shows."});
-    } else if (group.members.empty()) {
-      out.push_back({kWarning, "no-consumers", subject, "No consumer is online. " + backlog,
-                     "Start its consumers, or delete the group if nobody needs it."});
-    } else {
-      out.push_back({kWarning, "lag", subject, backlog,
-                     "Find the stalled queues: gantry group describe " + group.name});
-    }
-  }
-  // Clients in other languages report a version that says nothing about their age.
-  const auto old =
-      std::ranges::find_if(group.members, [](const protocol::ClientConnection& member) {
-        return member.language == protocol::Language::kJava && member.version < kOldestTestedJava;
-      });
-  if (old != group.members.end()) {
-    out.push_back(
-        {kAdvice, "old-client", subject,
-         fmt::format("Consumer {} uses the Java client {}, which Gantry is not tested with.",
-                     old->client_id, protocol::version_name(old->version)),
-         "Update it to 4.9 or 5."});
-  }
-}
-
 }  // namespace
 
 std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
@@ -327,7 +284,9 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
   for (const BrokerFacts& broker : survey.brokers) check_broker(broker, out);
   for (const auto& [name, conflict] : survey.name_conflicts) {
     out.push_back(
-        {kProblem, "name-conflict", "broker set " + name,
+        {kProblem,
+         "name-conflict",
+         {Subject::kBrokerSet, name},
          fmt::format("Two different stores use this brokerName. Clients reach {}, but not {}.",
                      conflict.holder, conflict.ignored),
          "Keep both stores, because each may have messages. Give one broker another brokerName."});
@@ -339,9 +298,13 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
     for (const TopicFacts& topic : survey.topics) check_attributes(topic, out);
   }
   for (const GroupFacts& group : survey.groups) check_group(group, patience_ms, out);
+  check_transactions(survey.transactions, patience_ms, out);
+  check_quotas(survey.brokers, out);
   if (survey.unexplained_groups > 0) {
     out.push_back(
-        {kAdvice, "many-groups", "cluster",
+        {kAdvice,
+         "many-groups",
+         {Subject::kCluster},
          fmt::format("{} online groups were not checked for stuck consumers and wrong filters.",
                      survey.unexplained_groups),
          "Check one of them with gantry group describe."});

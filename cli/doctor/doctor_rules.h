@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cli/doctor/doctor_survey.h"
@@ -20,10 +21,16 @@ enum class Severity : std::uint8_t {
 struct Finding {
   Severity severity;
   std::string_view check;  // its name in docs/operations/doctor.md; scripts rely on it
-  std::string subject;
+  Subject subject;
   std::string what;
   std::string remedy;
 };
+
+// Says that the examination of `subject` has stopped at a limit.
+inline Finding limit_reached(Subject subject, std::string what) {
+  return {Severity::kAdvice, "limit-reached", std::move(subject), std::move(what),
+          "The findings may be incomplete."};
+}
 
 // The most severe ones come first. `patience_ms`: how long a message may wait for a consumer.
 std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms);

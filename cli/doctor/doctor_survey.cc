@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <set>
 #include <sstream>
+#include <tuple>
 
+#include "cli/commands/dead_letters.h"
 #include "cli/common/broker_set.h"
 #include "cli/common/group_data.h"
 #include "cli/common/runtime_info.h"
@@ -12,9 +14,13 @@
 #include "cli/common/topic_data.h"
 #include "client/answer.h"
 #include "client/connections.h"
+#include "client/incidents.h"
 #include "client/message_history.h"
 #include "config/source.h"
+#include "protocol/group_topics.h"
+#include "protocol/properties.h"
 #include "protocol/register_broker.h"
+#include "state/system_topics.h"
 
 namespace gantry::cli {
 namespace {
@@ -23,7 +29,7 @@ namespace {
 constexpr std::int64_t kClockAnswerMsMax = 500;
 // A broker reads messages to explain a group.
 constexpr std::size_t kExplainedGroupsMax = 100;
-constexpr std::int64_t kOldBacklogMs = 15'000;
+constexpr std::int64_t kDiscardedReadMax = 100;  // for each broker set
 
 // Brokers do not tell their time, but when they started and for how long they have been running:
 // "[ 0 days, 1 hours, 2 minutes, 3 seconds ]".
@@ -48,10 +54,12 @@ class Surveyor {
     for (const std::string& address : names.addresses()) name_server(address);
     for (const BrokerNode& node : nodes) survey_.brokers.push_back(broker(node));
     auto topics = collect_topics(context_, leaders_);
-    if (!known(topics, "topics")) topics = TopicMap();
+    if (!known(topics, {Subject::kTopics})) topics = TopicMap();
+    for (const BrokerNode& leader : leaders_)
+      survey_.transactions.push_back(transactions(leader, *topics));
     std::erase_if(*topics, [](const auto& entry) { return entry.second.system; });
     auto groups = collect_groups(context_, leaders_);
-    if (!known(groups, "groups")) groups = GroupMap();
+    if (!known(groups, {Subject::kGroups})) groups = GroupMap();
     std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
     for (const BrokerNode& leader : leaders_) add_source(leader, *topics, *groups);
     for (const auto& [name, listed] : *topics) survey_.topics.push_back(topic(name, listed));
@@ -60,18 +68,35 @@ class Surveyor {
     return std::move(survey_);
   }
 
+  Survey run(const std::string& name, const GroupInfo& info) && {
+    const GroupMap groups = {{name, info}};
+    leaders_ = info.brokers;
+    for (const BrokerNode& leader : leaders_) add_source(leader, {}, groups);
+    if (std::string quota = throttling_quota(context_, name, leaders_); !quota.empty())
+      throttled_[name] = std::move(quota);
+    survey_.groups.push_back(group(name, info));
+    for (const BrokerNode& leader : leaders_) add_reasons(survey_.groups.front(), leader);
+    if (const auto queues = letter_queues(context_, name, "");
+        known(queues, {Subject::kGroup, name})) {
+      TopicFacts& letters = survey_.topics.emplace_back(protocol::dlq_topic(name));
+      for (const LetterQueue& queue : *queues) letters.messages.push_back(queue.end - queue.begin);
+    }
+    return std::move(survey_);
+  }
+
  private:
   // Notes a gap if there is no answer.
-  bool known(const auto& answer, const std::string& subject) {
+  bool known(const auto& answer, const Subject& subject) {
     if (!answer) survey_.gaps.push_back({subject, answer.error().message});
     return answer.has_value();
   }
 
   void name_server(const std::string& address) {
-    const std::string subject = "NameServer " + address;
+    const Subject subject{Subject::kNameServer, address};
     const auto answer = context_.connections().call(
         address, protocol::Command::request(to_int(protocol::RequestCode::kGetBrokerClusterInfo)));
-    if (!known(answer, subject) || !known(client::require_success(*answer, subject), subject))
+    if (!known(answer, subject) ||
+        !known(client::require_success(*answer, subject.text()), subject))
       return;
     std::istringstream lines{std::string(answer->find(protocol::kRivalsField).value_or(""))};
     NameConflict conflict;
@@ -81,7 +106,7 @@ class Surveyor {
   }
 
   BrokerFacts broker(const BrokerNode& node) {
-    const std::string subject = "broker " + node.address;
+    const Subject subject{Subject::kBroker, node.address};
     client::Broker asked = context_.broker(node.address);
     const std::int64_t before_ms = context_.env.clock.wall_ms();
     const auto info = asked.runtime_info();
@@ -102,11 +127,58 @@ class Surveyor {
       if (tier) facts.repairs = tier->repairs;
       if (known(tier, subject) && tier->enabled) facts.tier = *std::move(tier);
     }
+    // RocketMQ 4.9.0 never responds to a request that it does not know.
+    const bool is_gantry = !value_of(*info, "gantryVersion").empty();
+    if (!is_gantry) not_explaining_.insert(node.name);
+    facts.state_differs = number_of(*info, "gantryStateDifferences") > 0;
+    if (auto quotas = is_gantry ? asked.quotas() : protocol::QuotaList()) {
+      facts.reached_limits = std::move(quotas->reached).value_or(facts.reached_limits);
+      throttled_.merge(quotas->throttled);
+    } else if (quotas.error().code != ErrorCode::kUnsupported) {
+      known(quotas, subject);
+    }
     if (!node.master()) return facts;
     leaders_.push_back(node);
+    if (number_of(*info, "gantryOpenTransactions") > 0) with_open_transactions_.insert(node.name);
     if (const std::string http(value_of(*info, "gantryHttpAddress")); !http.empty()) {
       auto set = BrokerSet::of(context_, node, http).view_of_one();
-      if (known(set, "broker set " + node.name)) facts.set = *std::move(set);
+      if (known(set, {Subject::kBrokerSet, node.name})) facts.set = *std::move(set);
+    }
+    return facts;
+  }
+
+  TransactionFacts transactions(const BrokerNode& leader, const TopicMap& topics) {
+    const Subject subject{Subject::kBrokerSet, leader.name};
+    const std::int64_t now_ms = context_.env.clock.wall_ms();
+    client::Broker asked = context_.broker(leader.address);
+    TransactionFacts facts{leader.name};
+    if (with_open_transactions_.contains(leader.name)) {
+      const auto open = client::open_transactions(asked, {});
+      if ((open || open.error().code != ErrorCode::kUnsupported) && known(open, subject)) {
+        facts.open = open->total;
+        for (const protocol::ListedTransaction& one : open->oldest)
+          facts.oldest_open.push_back(
+              {one.topic, one.producer_group, one.id, now_ms - one.stored_ms, one.checks});
+      }
+    }
+    const auto discarded = topics.find(state::kTransCheckMaxTimeTopic);
+    const auto is_here = [&](const auto& broker) { return broker.first == leader.name; };
+    if (discarded == topics.end() || std::ranges::none_of(discarded->second.brokers, is_here))
+      return facts;
+    const protocol::MessageQueue queue{.topic = discarded->first, .broker_name = leader.name};
+    const auto begin = asked.min_offset(queue), end = asked.max_offset(queue);
+    if (!known(begin, subject) || !known(end, subject)) return facts;
+    facts.discarded = *end - *begin;
+    for (std::int64_t next = std::max(*begin, *end - kDiscardedReadMax); next < *end;) {
+      const auto pulled = asked.pull(queue, next, static_cast<int>(*end - next));
+      if (!known(pulled, subject) || pulled->messages.empty()) break;
+      for (const client::Message& one : pulled->messages) {
+        facts.newest_discarded.push_back(
+            {std::string(one.property(protocol::property::kRealTopic)),
+             std::string(one.property(protocol::property::kProducerGroup)), std::string(one.id()),
+             now_ms - one.store_timestamp_ms});
+      }
+      next = std::max(next, pulled->messages.back().queue_offset) + 1;
     }
     return facts;
   }
@@ -136,7 +208,7 @@ class Surveyor {
         if (config.deduplicates()) ++facts.deduplicating_sets;
       }
       auto summary = sources_.at(set).topic(name);
-      if (!known(summary, "topic " + name)) continue;
+      if (!known(summary, {Subject::kTopic, name})) continue;
       for (std::size_t i = 0; i < summary->max_offsets.size(); ++i) {
         facts.messages.push_back(summary->max_offsets[i] - summary->min_offsets[i]);
       }
@@ -147,15 +219,18 @@ class Surveyor {
 
   GroupFacts group(const std::string& name, const GroupInfo& info) {
     GroupFacts facts{.name = name};
+    if (const auto found = throttled_.find(name); found != throttled_.end())
+      facts.throttled_by = found->second;
     std::vector<protocol::GroupSummary> summaries;
     std::vector<BrokerNode> with_members, without_summary;
     for (const BrokerNode& leader : info.brokers) {
       const auto summary = sources_.at(leader.name).group(name);
       if (!summary || summary->online) with_members.push_back(leader);
+      if (summary && summary->has_symptoms.value_or(false)) facts.has_symptoms = true;
       summary ? summaries.push_back(*summary) : without_summary.push_back(leader);
     }
     const auto members = collect_members(context_, name, with_members);
-    if (!known(members, "group " + name)) return facts;
+    if (!known(members, {Subject::kGroup, name})) return facts;
     facts.members = members->members;
     // Such consumers keep their offsets themselves.
     if (members->model == protocol::MessageModel::kBroadcasting) return facts;
@@ -167,56 +242,46 @@ class Surveyor {
     }
     for (const BrokerNode& leader : without_summary) {
       const auto stats = collect_stats(context_, name, "", {leader});
-      if (!known(stats, "group " + name)) continue;
+      if (!known(stats, {Subject::kGroup, name})) continue;
       for (const auto& [queue, offsets] : stats->offset_table)
         add_backlog(facts, leader, queue, offsets);
-    }
-    for (const BrokerNode& leader : info.brokers) {
-      const auto [at, is_new] = quotas_.try_emplace(leader.name);
-      if (is_new)
-        at->second = context_.broker(leader.address).quotas().value_or(protocol::QuotaList());
-      if (const auto found = at->second.throttled.find(name); found != at->second.throttled.end())
-        facts.throttled_by = found->second;
     }
     return facts;
   }
 
-  // Groups with an old backlog come first, and then those that receive nothing.
+  // Groups with symptoms come first, then those with an old backlog, and then those that receive
+  // nothing.
   void explain_groups(const GroupMap& groups) {
     std::vector<GroupFacts*> online;
     for (GroupFacts& facts : survey_.groups) {
-      if (!facts.members.empty()) online.push_back(&facts);
+      if (!facts.members.empty() || facts.has_symptoms) online.push_back(&facts);
     }
     std::ranges::stable_sort(online, {}, [](const GroupFacts* facts) {
-      return std::pair(-facts->waiting_ms / kOldBacklogMs, facts->is_receiving);
+      return std::tuple(!facts->has_symptoms, -facts->waiting_ms / kOldBacklogMs,
+                        facts->is_receiving);
     });
     const std::size_t explained = std::min(online.size(), kExplainedGroupsMax);
     for (std::size_t i = 0; i < explained; ++i) {
       for (const BrokerNode& leader : groups.at(online[i]->name).brokers)
-        add_symptoms(*online[i], leader);
+        add_reasons(*online[i], leader);
     }
     if (not_explaining_.size() < leaders_.size())
       survey_.unexplained_groups = online.size() - explained;
   }
 
-  void add_symptoms(GroupFacts& facts, const BrokerNode& leader) {
+  void add_reasons(GroupFacts& facts, const BrokerNode& leader) {
     if (not_explaining_.contains(leader.name)) return;
     const auto explanation = client::explain_group(context_.broker(leader.address), facts.name);
     if (!explanation) {
       const bool is_unsupported = explanation.error().code == ErrorCode::kUnsupported;
-      if (!is_unsupported) known(explanation, "group " + facts.name);
+      if (!is_unsupported) known(explanation, {Subject::kGroup, facts.name});
       if (is_unsupported || cause_of(explanation.error()) == Cause::kUnreachable)
         not_explaining_.insert(leader.name);
       return;
     }
-    for (const auto& found : explanation->reasons) {
-      const GroupFacts::Symptom symptom{found.topic, found.detail};
-      // An ordered queue is also blocked during a short retry.
-      const bool is_blocked = found.reason == "blocked" && facts.waiting_ms >= kOldBacklogMs;
-      if ((found.reason == "stuck" || is_blocked) && !facts.stuck) facts.stuck = symptom;
-      if (found.reason == "filter matches nothing" && !facts.unmatched_filter)
-        facts.unmatched_filter = symptom;
-    }
+    facts.reasons.insert(facts.reasons.end(), explanation->reasons.begin(),
+                         explanation->reasons.end());
+    facts.notes.insert(explanation->notes.begin(), explanation->notes.end());
   }
 
   void add_backlog(GroupFacts& facts, const BrokerNode& leader, const protocol::MessageQueue& queue,
@@ -230,7 +295,7 @@ class Surveyor {
     if (next >= offsets.broker_offset) return;
     facts.lag += offsets.lag(next);
     const auto oldest = context_.broker(leader.address).pull(queue, next, 1);
-    if (!known(oldest, "group " + facts.name) || oldest->messages.empty()) return;
+    if (!known(oldest, {Subject::kGroup, facts.name}) || oldest->messages.empty()) return;
     add_unconsumed(facts, oldest->messages.front().store_timestamp_ms);
   }
 
@@ -242,13 +307,20 @@ class Surveyor {
   Survey survey_;
   std::vector<BrokerNode> leaders_;                            // that answer
   std::map<std::string, SummarySource, std::less<>> sources_;  // by broker set
-  std::map<std::string, protocol::QuotaList> quotas_;          // by broker set
+  std::map<std::string, std::string, std::less<>> throttled_;  // see QuotaList
+  std::set<std::string> with_open_transactions_;               // broker sets
   std::set<std::string> not_explaining_;                       // broker sets
   // By broker set and topic, then by queue id.
   std::map<std::pair<std::string, std::string>, std::vector<std::int64_t>> first_offsets_;
 };
 
 }  // namespace
+
+std::expected<Survey, Failure> survey_group(Context& context, const std::string& name) {
+  const auto group = find_group(context, name);
+  if (!group) return std::unexpected(group.error());
+  return Surveyor(context).run(name, *group);
+}
 
 std::expected<Survey, Failure> survey_cluster(Context& context) {
   const auto names = context.name_server();
@@ -265,7 +337,7 @@ std::expected<Survey, Failure> survey_cluster(Context& context) {
   if (site) {
     survey.site = *std::move(site);
   } else {
-    survey.gaps.push_back({"cluster", site.error().message});
+    survey.gaps.push_back({{Subject::kCluster}, site.error().message});
   }
   return survey;
 }

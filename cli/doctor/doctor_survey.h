@@ -7,16 +7,23 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "cli/common/context.h"
+#include "cli/doctor/subject.h"
 #include "client/sites.h"
 #include "membership_client/set_state.h"
 #include "protocol/client_connection.h"
+#include "protocol/message_history.h"
+#include "protocol/quota.h"
 #include "protocol/tier_status.h"
 
 namespace gantry::cli {
+
+// From this age on, a backlog can mean that a queue is stuck.
+inline constexpr std::int64_t kOldBacklogMs = 15'000;
 
 struct BrokerFacts {
   BrokerNode node{};
@@ -28,6 +35,8 @@ struct BrokerFacts {
   std::optional<protocol::TierStatus> tier{};        // only with tiered storage
   std::string damage{};                              // see TierStatus
   std::int64_t repairs = 0;
+  bool state_differs = false;  // from the leader's, at a comparison since its start
+  std::vector<protocol::ReachedLimit> reached_limits{};
 };
 
 struct TopicFacts {
@@ -47,11 +56,21 @@ struct GroupFacts {
   std::int64_t missed = 0;      // messages that were deleted before it consumed them
   std::string throttled_by{};   // the subject of a quota
   bool is_receiving = false;
-  struct Symptom {
-    std::string topic, detail;
-  };
-  // The first case of each that a broker reports.
-  std::optional<Symptom> stuck{}, unmatched_filter{};
+  bool has_symptoms = false;                   // see GroupSummary
+  std::vector<protocol::LagReason> reasons{};  // of all broker sets
+  std::set<std::string> notes{};               // why reasons can be missing
+};
+
+struct Transaction {
+  std::string topic, producer_group, id;
+  std::int64_t age_ms = 0;  // since it was stored, or discarded
+  std::int32_t checks = 0;
+};
+
+struct TransactionFacts {
+  std::string broker_set{};
+  std::int64_t open = 0, discarded = 0;  // totals
+  std::vector<Transaction> oldest_open{}, newest_discarded{};
 };
 
 // A broker that gets no route, because another store has its name.
@@ -63,8 +82,10 @@ struct Survey {
   std::vector<BrokerFacts> brokers{};
   std::vector<TopicFacts> topics{};
   std::vector<GroupFacts> groups{};
+  std::vector<TransactionFacts> transactions{};
   struct Gap {
-    std::string subject, why;
+    Subject subject;
+    std::string why;
   };
   std::vector<Gap> gaps{};              // what could not be examined
   std::size_t unexplained_groups = 0;   // online groups whose symptoms were not requested
@@ -74,5 +95,7 @@ struct Survey {
 
 // Changes nothing. Fails only if no NameServer tells of any broker or standby member.
 std::expected<Survey, Failure> survey_cluster(Context& context);
+// Covers only this group and its dead letters, and needs no permission beyond them.
+std::expected<Survey, Failure> survey_group(Context& context, const std::string& name);
 
 }  // namespace gantry::cli

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::int64_t kStandbyLagMsMax = 60'000;
 
-void check_site_link(const client::SiteSet& set, const std::string& subject,
+void check_site_link(const client::SiteSet& set, const Subject& subject,
                      std::vector<Finding>& out) {
   constexpr auto kFenced = protocol::SiteState::kFenced;
   const protocol::SiteMember& speaker = set.speaker();
@@ -42,7 +42,7 @@ void check_site_link(const client::SiteSet& set, const std::string& subject,
 }
 
 void check_site_set(const client::SiteSet& set, std::vector<Finding>& out) {
-  const std::string subject = "broker set " + set.name;
+  const Subject subject{Subject::kBrokerSet, set.name};
   check_site_link(set, subject, out);
   const protocol::SiteMember& speaker = set.speaker();
   for (const protocol::SiteDifference& difference : speaker.differences) {
@@ -79,7 +79,10 @@ void check_site(const std::vector<client::SiteSet>& sets, std::vector<Finding>& 
   }
   const auto report_unpaired = [&](const std::set<std::string>& names, const char* what) {
     for (const std::string& name : names) {
-      out.push_back({Severity::kWarning, "standby-set-missing", "broker set " + name, what,
+      out.push_back({Severity::kWarning,
+                     "standby-set-missing",
+                     {Subject::kBrokerSet, name},
+                     what,
                      "Run the same broker sets at both sites."});
     }
   };
@@ -87,7 +90,9 @@ void check_site(const std::vector<client::SiteSet>& sets, std::vector<Finding>& 
   report_unpaired(unpaired.only_here, "The other site does not run this broker set.");
   report_unpaired(unpaired.only_there, "Only the other site runs this broker set.");
   if (primaries.size() > 1) {
-    out.push_back({Severity::kWarning, "standby-mixed-roles", "cluster",
+    out.push_back({Severity::kWarning,
+                   "standby-mixed-roles",
+                   {Subject::kCluster},
                    "The broker sets have different primary sites.",
                    "Repeat the switch or promotion to finish it."});
   }

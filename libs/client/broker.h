@@ -83,6 +83,8 @@ class Broker {
   Result<std::map<std::string, protocol::SubscriptionGroupConfig, std::less<>>> groups();
   // The same, with the topics that groups may not read.
   Result<protocol::SubscriptionGroupTable> group_table();
+  // nullopt: it does not exist. Gantry allows this with Get on the group, or List on all groups.
+  Result<std::optional<protocol::SubscriptionGroupConfig>> find_group(std::string_view name);
   Result<void> forbid_reading(std::string_view group, std::string_view topic);
   using Offsets = std::map<std::int32_t, std::int64_t>;
   // By topic and group, then by queue.

@@ -51,6 +51,20 @@ Result<SubscriptionGroupTable> Broker::group_table() {
                                            "maxGroupNum", "totalGroupNum", merge_groups);
 }
 
+Result<std::optional<protocol::SubscriptionGroupConfig>> Broker::find_group(std::string_view name) {
+  // A broker that ignores the field responds with all groups, and refuses if they are too many.
+  auto table = ask_body<SubscriptionGroupTable>(
+      make_request(RequestCode::kGetAllSubscriptionGroupConfig,
+                   protocol::GroupPageHeader{.first = std::nullopt, .only = name}));
+  if (!table && table.error().code == ErrorCode::kInvalidArgument) {
+    if (auto all = group_table()) table = std::move(all);
+  }
+  if (!table) return std::unexpected(std::move(table).error());
+  const auto found = table->groups.find(name);
+  if (found == table->groups.end()) return std::nullopt;
+  return std::move(found->second);
+}
+
 Result<void> Broker::forbid_reading(std::string_view group, std::string_view topic) {
   GANTRY_TRY(ask(Command::request(protocol::to_int(RequestCode::kUpdateAndGetGroupForbidden))
                      .with("group", std::string(group))

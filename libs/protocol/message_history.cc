@@ -1,9 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/message_history.h"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include "protocol/body_codec.h"
 
 namespace gantry::protocol {
+namespace {
+
+constexpr auto kEventNames =
+    std::to_array<std::string_view>({"unknown",      "stored",       "delayed",
+                                     "recalled",     "prepared",     "transaction committed",
+                                     "discarded",    "delivered",    "timed out",
+                                     "filtered out", "acknowledged", "committed",
+                                     "postponed",    "reset",        "failed",
+                                     "retried",      "resent",       "dead-lettered",
+                                     "gap",          "leader change"});
+static_assert(kEventNames.size() == std::to_underlying(EventKind::kLeaderChange) + 1);
+
+constexpr auto kMessageStateNames = std::to_array<std::string_view>(
+    {"unknown",      "delayed",     "open transaction", "rolled back",
+     "recalled",     "discarded",   "filtered out",     "subscriptions differ",
+     "waiting",      "no consumer", "disabled",         "throttled",
+     "blocked",      "in flight",   "retrying",         "dead-lettered",
+     "acknowledged", "committed",   "passed",           "skipped",
+     "broadcast"});
+static_assert(kMessageStateNames.size() == std::to_underlying(MessageState::kBroadcast) + 1);
+
+constexpr auto kLagCauseNames = std::to_array<std::string_view>(
+    {"unknown", "subscriptions differ", "failing", "stuck", "blocked", "retrying", "backlog",
+     "no consumer", "disabled", "throttled", "filter matches nothing", "dead letters"});
+static_assert(kLagCauseNames.size() == std::to_underlying(LagCause::kDeadLetters) + 1);
+
+// Unlike the codec's own enumerations, this one accepts an unknown name.
+template <class Enum>
+void describe_named(auto& f, std::string_view key, Enum& value,
+                    std::span<const std::string_view> names) {
+  std::string name(name_of(value));
+  f(key, name);
+  if constexpr (!std::is_const_v<Enum>) {
+    const auto found = std::ranges::find(names, name);
+    value = found == names.end() ? Enum::kUnknown : static_cast<Enum>(found - names.begin());
+  }
+}
+
+}  // namespace
+
+std::string_view name_of(EventKind kind) { return kEventNames[std::to_underlying(kind)]; }
+std::string_view name_of(MessageState state) {
+  return kMessageStateNames[std::to_underlying(state)];
+}
+std::string_view name_of(LagCause cause) { return kLagCauseNames[std::to_underlying(cause)]; }
 
 template <class F, Is<TraceEvent> T>
 void describe(F& f, T& t) {
@@ -11,7 +60,7 @@ void describe(F& f, T& t) {
   f("attempt", t.attempt);
   f("client", t.client);
   f("detail", t.detail);
-  f("event", t.event);
+  describe_named(f, "event", t.event, kEventNames);
   f("group", t.group);
   f("timeMs", t.time_ms);
 }
@@ -20,7 +69,7 @@ template <class F, Is<TraceState> T>
 void describe(F& f, T& t) {
   f("detail", t.detail);
   f("group", t.group);
-  f("state", t.state);
+  describe_named(f, "state", t.state, kMessageStateNames);
 }
 
 template <class F, Is<MessageTrace> T>
@@ -50,7 +99,7 @@ void describe(F& f, T& t) {
   f("detail", t.detail);
   f("messageId", t.message_id);
   f("queue", t.queue);
-  f("reason", t.reason);
+  describe_named(f, "reason", t.reason, kLagCauseNames);
   f("topic", t.topic);
 }
 
@@ -60,11 +109,20 @@ void describe(F& f, T& t) {
   f("type", t.type);
 }
 
+template <class F, Is<Subscribers> T>
+void describe(F& f, T& t) {
+  f("clientIds", t.client_ids);
+  f("filters", t.filters);
+}
+
 template <class F, Is<GroupExplanation> T>
 void describe(F& f, T& t) {
   f("filters", t.filters);
+  f("notes", t.notes);
   f("oldestWaitingMs", t.oldest_waiting_ms);
+  f("ordered", t.is_ordered);
   f("reasons", t.reasons);
+  f("subscribers", t.subscribers);
 }
 
 std::string MessageTraces::to_json() const { return encode_body(*this); }

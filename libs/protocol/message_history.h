@@ -32,9 +32,82 @@ struct TraceHeader {
   }
 };
 
+// These three are sent as their names. A name that a later release has added reads as kUnknown.
+enum class EventKind : std::uint8_t {
+  kUnknown,
+  kStored,
+  kDelayed,
+  kRecalled,
+  kPrepared,
+  kTransactionCommitted,
+  kDiscarded,
+  kDelivered,
+  kTimedOut,
+  kFilteredOut,
+  kAcknowledged,
+  kCommitted,
+  kPostponed,
+  kReset,
+  kFailed,
+  kRetried,
+  kResent,
+  kDeadLettered,
+  kGap,
+  kLeaderChange,
+};
+
+enum class MessageState : std::uint8_t {
+  kUnknown,
+  kDelayed,
+  kOpenTransaction,
+  kRolledBack,
+  kRecalled,
+  kDiscarded,
+  kFilteredOut,
+  kSubscriptionsDiffer,
+  kWaiting,
+  kNoConsumer,
+  kDisabled,
+  kThrottled,
+  kBlocked,
+  kInFlight,
+  kRetrying,
+  kDeadLettered,
+  kAcknowledged,
+  kCommitted,
+  kPassed,
+  kSkipped,
+  kBroadcast,
+};
+
+enum class LagCause : std::uint8_t {
+  kUnknown,
+  kSubscriptionsDiffer,
+  kFailing,
+  kStuck,
+  kBlocked,
+  kRetrying,
+  kBacklog,
+  kNoConsumer,
+  kDisabled,
+  kThrottled,
+  kFilterMatchesNothing,
+  kDeadLetters,
+};
+
+// These also bring about other reasons, and are listed before them.
+constexpr bool is_root_cause(LagCause cause) {
+  return cause == LagCause::kSubscriptionsDiffer || cause == LagCause::kFailing;
+}
+
+// The name in responses and tables, such as "filtered out".
+std::string_view name_of(EventKind kind);
+std::string_view name_of(MessageState state);
+std::string_view name_of(LagCause cause);
+
 struct TraceEvent {
   std::int64_t time_ms = 0;
-  std::string event;
+  EventKind event = EventKind::kUnknown;
   std::string detail{};
   std::string group{};
   std::string client{}, address{};  // either can be unknown
@@ -43,7 +116,8 @@ struct TraceEvent {
 
 // Where a message is now. Without a group, the state applies to all groups.
 struct TraceState {
-  std::string state, detail;
+  MessageState state = MessageState::kUnknown;
+  std::string detail;
   std::string group{};
 };
 
@@ -73,7 +147,8 @@ struct ExplainGroupHeader {
 };
 
 struct LagReason {
-  std::string reason, detail;
+  LagCause reason = LagCause::kUnknown;
+  std::string detail;
   std::string topic{};
   std::int32_t queue = -1;   // -1: all queues
   std::string message_id{};  // a message that shows the problem
@@ -83,10 +158,22 @@ struct TopicFilter {
   std::string type, expression;
 };
 
+using TopicFilters = std::map<std::string, TopicFilter, std::less<>>;  // by topic
+
+// The online members of a group that have the same subscriptions.
+struct Subscribers {
+  std::vector<std::string> client_ids;
+  TopicFilters filters;
+};
+
 struct GroupExplanation {
   std::vector<LagReason> reasons;
-  std::map<std::string, TopicFilter, std::less<>> filters;  // by topic
-  std::int64_t oldest_waiting_ms = 0;                       // a store time, or 0 without lag
+  TopicFilters filters;
+  std::int64_t oldest_waiting_ms = 0;  // a store time, or 0 without lag
+  // Earlier releases leave out the rest.
+  std::vector<Subscribers> subscribers{};
+  std::vector<std::string> notes{};  // why reasons can be missing, as sentences for the user
+  bool is_ordered = false;
 
   std::string to_json() const;
   static Result<GroupExplanation> from_json(std::string_view body);

@@ -50,9 +50,31 @@ void describe(F& f, T& t) {
   f("name", t.name);
 }
 
+std::span<const std::string_view> enum_names(QuotaKind) { return kQuotaKindNames; }
+
+std::span<const std::string_view> enum_names(QuotaLimit) {
+  static constexpr auto kNames = [] {
+    std::array<std::string_view, kQuotaLimits.size()> names;
+    std::ranges::transform(kQuotaLimits, names.begin(), &QuotaLimitInfo::name);
+    return names;
+  }();
+  return kNames;
+}
+
+template <class F, Is<ReachedLimit> T>
+void describe(F& f, T& t) {
+  f("kind", t.kind);
+  f("limit", t.limit);
+  f("name", t.name);
+  f("quotaName", t.quota_name);
+  f("rejects", t.rejects);
+  f("value", t.value);
+}
+
 template <class F, Is<QuotaList> T>
 void describe(F& f, T& t) {
   f("quotas", t.quotas);
+  f("reached", t.reached);
   f("throttled", t.throttled);
 }
 

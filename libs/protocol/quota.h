@@ -5,6 +5,8 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -72,6 +74,9 @@ inline constexpr auto kQuotaLimits = std::to_array<QuotaLimitInfo>({
      1'000'000},
 });
 
+std::span<const std::string_view> enum_names(QuotaKind);
+std::span<const std::string_view> enum_names(QuotaLimit);
+
 // A quota as it is sent: with names, and not checked.
 struct QuotaSpec {
   std::string kind, name;
@@ -108,10 +113,21 @@ struct GetQuotasHeader {
   static void fields(auto& f, auto& t) { f.may("consumerGroup", t.group); }
 };
 
+// A limit that has lately delayed or rejected requests other than reads.
+struct ReachedLimit {
+  QuotaKind kind = QuotaKind::kUser;
+  std::string quota_name;
+  std::string name;  // differs from `quota_name` for a default quota: the latest name to reach it
+  QuotaLimit limit = QuotaLimit::kSendRate;
+  std::int64_t value = 0;
+  bool rejects = false;
+};
+
 struct QuotaList {
   std::vector<QuotaSpec> quotas;
   // The groups that have lately waited for a quota, with its subject.
   std::map<std::string, std::string, std::less<>> throttled;
+  std::optional<std::vector<ReachedLimit>> reached{};  // absent if there is none
 
   // Null: there is none with exactly this name.
   const QuotaSpec* find(std::string_view kind, std::string_view name) const;

@@ -44,9 +44,16 @@ struct TopicPageHeader {  // 21
 };
 
 struct GroupPageHeader {  // 201
-  std::optional<std::int64_t> first;
+  // Gantry's own field: asks only for this group. Unlike code 352, that never creates the group.
+  static constexpr std::string_view kOnlyField = "gantryGroup";
 
-  static void fields(auto& f, auto& t) { f.may("groupSeq", t.first); }
+  std::optional<std::int64_t> first;
+  std::string_view only{};
+
+  static void fields(auto& f, auto& t) {
+    f.may("groupSeq", t.first);
+    f.may(kOnlyField, t.only);
+  }
 };
 
 struct TopicHeader {  // 202, 215, 300, 351

@@ -16,6 +16,7 @@ void describe(F& f, T& t) {
 template <class F, Is<GroupSummary> T>
 void describe(F& f, T& t) {
   f("consumeTps", t.consume_tps);
+  f("hasSymptoms", t.has_symptoms);
   f("lag", t.lag);
   f("missed", t.missed);
   f("oldestTimestamp", t.oldest_ms);

@@ -51,6 +51,9 @@ struct GroupSummary {
   std::int64_t oldest_ms = 0;     // store time of the oldest unconsumed message; 0: none
   double consume_tps = 0;
   bool online = false;
+  // Only `with_ages`: its members' subscriptions differ, or messages wait for a retry. Neither has
+  // to show in the lag.
+  std::optional<bool> has_symptoms{};
 };
 
 // A group's work on one broker set, in the requested topics and in its retry topics. A retired

@@ -125,6 +125,7 @@ protocol::KVTable runtime_info(HandlerContext& context, LogLookup& lookup) {
   t["gantryHttpAddress"] = context.http_address;  // for tools that administer the broker set
   t["gantryLeading"] = context.storage.replica().core().leading() ? "true" : "false";
   t["gantryOpenTransactions"] = std::to_string(context.storage.state().transactions().all().size());
+  t["gantryStateDifferences"] = std::to_string(context.stats.state_differences);
   t["bootTimestamp"] = std::to_string(context.started_ms);
   t["runtime"] = fmt::format("[ {} days, {} hours, {} minutes, {} seconds ]", up_s / kDay,
                              up_s % kDay / kHour, up_s % kHour / kMinute, up_s % kMinute);

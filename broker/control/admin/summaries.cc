@@ -96,7 +96,11 @@ protocol::Summaries summarize(HandlerContext& context, LogLookup& lookup,
         .consume_tps = stats.consume_tps};
     for (const std::string& topic : consumed)
       add_topic_lag(context, lookup, group, topic, with_ages, summary);
-    summary.online = context.messaging.clients.consumers(group) != nullptr;
+    const ConsumerGroup* const online = context.messaging.clients.consumers(group);
+    summary.online = online != nullptr;
+    if (!with_ages) continue;
+    summary.has_symptoms = (online != nullptr && online->member_subscriptions.differ()) ||
+                           !context.messaging.lag.topics_with_retries(lookup, group).empty();
   }
   return all;
 }

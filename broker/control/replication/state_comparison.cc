@@ -38,7 +38,7 @@ void StateComparison::compare() {
 void StateComparison::on_state_compared(const state::StateDigest& own, std::uint64_t leaders) {
   ++comparisons_;
   if (own.digest == leaders) return;
-  ++differences_;
+  ++context_.stats.state_differences;
   kLog.error(
       "the replicated state of this member differs from the leader's at position {} of the log "
       "(digest {:016x}, the leader's {:016x}): remove this member from its broker set, keep its "

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "broker/common/stats.h"
 #include "broker/control/context.h"
 #include "state/state_machine.h"
 
@@ -18,14 +19,14 @@ class StateComparison final : private state::StateMachine::Listener {
   ~StateComparison() override;
 
   std::uint64_t comparisons() const { return comparisons_; }
-  std::uint64_t differences() const { return differences_; }
+  std::uint64_t differences() const { return context_.stats.state_differences; }
 
  private:
   void on_state_compared(const state::StateDigest& own, std::uint64_t leaders) override;
   void compare();
 
   BrokerContext& context_;
-  std::uint64_t comparisons_ = 0, differences_ = 0;
+  std::uint64_t comparisons_ = 0;
   bool compared_same_ = false;
   std::unique_ptr<runtime::Timer> timer_;
 };

@@ -13,11 +13,14 @@
 namespace gantry::broker {
 namespace {
 
+using protocol::EventKind;
+
 // The ordinals of Java's ConsumeReturnType, for the events that end a delivery.
-std::optional<int> return_type_of(std::string_view event) {
-  if (event == "acknowledged" || event == "committed") return 0;
-  if (event == "timed out") return 1;
-  if (event == "failed" || event == "postponed" || event == "dead-lettered") return 4;
+std::optional<int> return_type_of(EventKind event) {
+  using enum EventKind;
+  if (event == kAcknowledged || event == kCommitted) return 0;
+  if (event == kTimedOut) return 1;
+  if (event == kFailed || event == kPostponed || event == kDeadLettered) return 4;
   return std::nullopt;
 }
 
@@ -71,7 +74,9 @@ std::string apache_traces(const MessagingContext& context, const protocol::Messa
     const std::string keys = message.keys.empty() ? "null" : message.keys;
     const auto& events = message.events;
     if (!events.empty() && events[0].group.empty() && !traced.contains({id, ""})) {
-      const int type = events[0].event == "prepared" ? 1 : events[0].event == "delayed" ? 3 : 0;
+      const int type = events[0].event == EventKind::kPrepared  ? 1
+                       : events[0].event == EventKind::kDelayed ? 3
+                                                                : 0;
       append_trace(out, context, key, events[0],
                    trace_line("Pub", events[0].time_ms, region, "-", message.topic, id, message.tag,
                               keys, context.store_host.text(), message.body_bytes, 0, type,
@@ -82,7 +87,7 @@ std::string apache_traces(const MessagingContext& context, const protocol::Messa
     std::map<std::string_view, std::size_t> latest;               // by group
     for (std::size_t i = 0; i < events.size(); ++i) {
       const protocol::TraceEvent& event = events[i];
-      if (event.event == "delivered" && !traced.contains({id, event.group}))
+      if (event.event == EventKind::kDelivered && !traced.contains({id, event.group}))
         outcomes[latest[event.group] = i] = nullptr;
       if (return_type_of(event.event) && latest.contains(event.group))
         outcomes[latest[event.group]] = &event;

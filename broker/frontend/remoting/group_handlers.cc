@@ -80,17 +80,22 @@ std::size_t bans_json_bytes(const state::GroupTable& table, std::string_view gro
 void on_all_groups(RemotingContext& context, Exchange& exchange,
                    const protocol::GroupPageHeader& header) {
   const state::GroupTable& table = context.storage.state().groups();
+  protocol::SubscriptionGroupTable body;
+  body.data_version = table.data_version();
+  const auto add = [&](const protocol::SubscriptionGroupConfig& group) {
+    body.groups.emplace(group.group_name, group);
+    const auto bans = table.all_forbidden().find(group.group_name);
+    if (bans != table.all_forbidden().end()) body.forbidden.insert(*bans);
+  };
+  if (!header.only.empty()) {
+    if (const auto* const group = table.find(header.only)) add(*group);
+    return exchange.reply(body_response(body.to_json()));
+  }
   const auto page = table_page(table.all(), header.first, [&](const auto& group) {
     return group_json_bytes(group) + bans_json_bytes(table, group.group_name);
   });
   if (!page) return reply(exchange, page.error());
-  protocol::SubscriptionGroupTable body;
-  body.data_version = table.data_version();
-  for (const auto* group : *page) {
-    body.groups.emplace(group->group_name, *group);
-    const auto bans = table.all_forbidden().find(group->group_name);
-    if (bans != table.all_forbidden().end()) body.forbidden.insert(*bans);
-  }
+  for (const auto* group : *page) add(*group);
   protocol::Command answer = body_response(body.to_json());
   answer.with("totalGroupNum", std::to_string(table.size()));
   exchange.reply(std::move(answer));
@@ -138,6 +143,11 @@ void on_subscription_of_group(RemotingContext& context, Exchange& exchange,
   exchange.reply(body_response(body.to_json()));
 }
 
+void reads_groups(const protocol::CommandView& request, Needs& out) {
+  const std::string_view only = request.ext.get(protocol::GroupPageHeader::kOnlyField);
+  only.empty() ? out.every_group(access::kList) : out.group(only, access::kGet);
+}
+
 constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kUpdateAndCreateSubscriptionGroup, on_put_group,
      administration(needs::create_group)},
@@ -148,7 +158,7 @@ constexpr auto kRows = std::to_array<Row>({
     {RequestCode::kDeleteSubscriptionGroupList, on_delete_group_list,
      administration(needs::delete_groups)},
     as_list_request({RequestCode::kGetAllSubscriptionGroupConfig, typed<on_all_groups>,
-                     anybody_serves(needs::every_group<access::kList>)}),
+                     anybody_serves(reads_groups)}),
     {RequestCode::kGetSubscriptionGroupConfig, typed<on_group_config>,
      anybody_serves(needs::group<"group", access::kGet>)},
     {RequestCode::kUpdateAndGetGroupForbidden, typed<on_forbidden>,

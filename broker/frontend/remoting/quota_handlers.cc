@@ -55,6 +55,8 @@ void on_get_quotas(RemotingContext& context, Exchange& exchange,
       for (const auto& [name, quota] : context.storage.state().quotas().all(kind))
         list.quotas.push_back(quota.to_spec());
     }
+    if (auto reached = context.messaging.quotas.accounts.reached(); !reached.empty())
+      list.reached = std::move(reached);
   } else {
     std::erase_if(list.throttled, [&](const auto& entry) { return entry.first != header.group; });
   }

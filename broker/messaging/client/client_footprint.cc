@@ -23,6 +23,15 @@ std::size_t growth_by_member(const Group* online, std::string_view group,
                         after);
 }
 
+std::size_t growth_by_subscriber(const ConsumerGroup* online, const ClientChannel& client,
+                                 const protocol::ConsumerData& consumer) {
+  if (online == nullptr) return MemberSubscriptions().growth_by(0, consumer.subscriptions);
+  const auto known = online->channels.find(client.id);
+  return online->member_subscriptions.growth_by(
+      known == online->channels.end() ? 0 : known->second.subscriptions_key,
+      consumer.subscriptions);
+}
+
 }  // namespace
 
 std::size_t footprint(std::string_view group, const ClientChannel& client) {
@@ -56,6 +65,7 @@ std::size_t growth_by(const ClientManager& known, const ClientChannel& client,
   for (const protocol::ConsumerData& consumer : heartbeat.consumers) {
     const ConsumerGroup* const online = known.consumers(consumer.group_name);
     bytes += growth_by_member(online, consumer.group_name, client);
+    if (!heartbeat.without_sub) bytes += growth_by_subscriber(online, client, consumer);
     // If the heartbeat repeats a topic, each repetition is charged as a whole new subscription.
     // This overestimates the memory, but is cheaper than an exact count.
     std::set<std::string_view> topics;

@@ -296,7 +296,9 @@ void ClientManager::put_channel(std::string_view group, Channels& channels,
                                 const ClientChannel& channel) {
   const auto [known, added] = channels.try_emplace(channel.id);
   if (!added) bytes_ -= footprint(group, known->second);
-  known->second.topics_hash = std::exchange(known->second, channel).topics_hash;
+  const ClientChannel before = std::exchange(known->second, channel);
+  known->second.topics_hash = before.topics_hash;
+  known->second.subscriptions_key = before.subscriptions_key;
   bytes_ += footprint(group, channel);
 }
 
@@ -341,6 +343,7 @@ bool ClientManager::register_consumer(const ClientChannel& channel,
                                       const protocol::HeartbeatData& heartbeat) {
   ConsumerGroup& group = consumers_[data.group_name];
   if (group.channels.empty() || group.message_model != data.message_model) ++subscriptions_version_;
+  if (group.channels.empty()) group.online_since_ms = context_.clock.steady_us() / 1000;
   group.consume_type = data.consume_type;
   group.message_model = data.message_model;
   group.consume_from_where = data.consume_from_where;
@@ -362,7 +365,12 @@ bool ClientManager::register_consumer(const ClientChannel& channel,
 bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::ConsumerData& data,
                                          const ClientChannel& channel) {
   const std::int64_t now_ms = channel.last_heartbeat_ms;
-  std::size_t& topics_hash = group.channels.at(channel.id).topics_hash;
+  ClientChannel& member = group.channels.at(channel.id);
+  bytes_ -= group.member_subscriptions.bytes();
+  member.subscriptions_key = group.member_subscriptions.set(
+      member.subscriptions_key, data.subscriptions, member.client_id, context_.clock.wall_ms());
+  bytes_ += group.member_subscriptions.bytes();
+  std::size_t& topics_hash = member.topics_hash;
   topics_hash = 0;
   bool changed = false;
   std::set<std::string_view> listed;
@@ -441,7 +449,10 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   const auto channel = it->second.channels.find(session);
   if (channel == it->second.channels.end()) return;
   kLog.info("consumer left group={} client={}", name, channel->second.client_id);
-  bytes_ -= footprint(name, channel->second);
+  MemberSubscriptions& members = it->second.member_subscriptions;
+  bytes_ -= footprint(name, channel->second) + members.bytes();
+  members.leave(channel->second.subscriptions_key, channel->second.client_id,
+                context_.clock.wall_ms());
   it->second.channels.erase(channel);
   if (it->second.channels.empty()) {
     if (context_.storage.leading()) replicator().flush(name, it->second);
@@ -450,6 +461,7 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
     ++subscriptions_version_;
     return;
   }
+  bytes_ += members.bytes();
   if (is_notified(name, it->second)) notify_group_soon(name);
 }
 

@@ -19,6 +19,7 @@
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_session.h"
 #include "broker/messaging/client/group_resolver.h"
+#include "broker/messaging/client/member_subscriptions.h"
 #include "broker/messaging/client/subscription_replicator.h"
 #include "broker/messaging/context.h"
 #include "broker/messaging/quota/creation_quota.h"
@@ -42,6 +43,7 @@ struct ClientChannel {
   TopicCheck may{};
   std::int64_t last_heartbeat_ms = 0;
   std::size_t topics_hash = 0;  // a hash of a consumer's subscribed topics, or 0 if unknown
+  MemberSubscriptions::Key subscriptions_key = 0;
 };
 
 struct Subscription {
@@ -60,6 +62,8 @@ struct ConsumerGroup {
   std::map<SessionId, ClientChannel> channels;
   std::map<std::string, Subscription, std::less<>> subscriptions;  // by topic
   std::int32_t fingerprint = 0;
+  MemberSubscriptions member_subscriptions{};
+  std::int64_t online_since_ms = 0;  // by the monotonic clock
 
   const protocol::SubscriptionData* subscription(std::string_view topic) const {
     const auto it = subscriptions.find(topic);

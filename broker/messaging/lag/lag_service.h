@@ -71,6 +71,7 @@ class LagService {
                                               std::string_view topic);
   // The topics from which the group has sent back messages that still wait.
   std::vector<std::string> topics_with_retries(LogLookup& lookup, std::string_view group);
+  bool misses_retries() const { return retries_.is_full(); }
 
   // Returns the group's stored offset or, failing that, the offset at which the group would start.
   QueueOffset first_unconsumed(const state::QueueKey& of, const QueueBounds& queue) const;

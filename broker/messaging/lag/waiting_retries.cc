@@ -177,7 +177,7 @@ void WaitingRetries::add(const protocol::RecordView& record, std::int64_t tags_c
   const auto timer = storage::timer_entry(
       {record.position, static_cast<std::int32_t>(record.total_size), tags_code});
   drop_delivered();
-  if (bytes_ >= bytes_max_ || (is_timer && !timer)) return;
+  if (is_full() || (is_timer && !timer)) return;
   // A client can put any text into this property, and must not create a series with each.
   auto origin = protocol::find_property(record.properties, protocol::property::kRetryTopic);
   if (!origin || !resolve_queue(context_, *origin)) origin = target->topic;

@@ -34,6 +34,8 @@ class WaitingRetries final : private LifecycleListener, private storage::CommitO
   std::int64_t count(std::string_view group, std::string_view topic);
   // The topics from which the group has sent back messages that still wait.
   std::vector<std::string> topics_of(std::string_view group) const;
+  // Whether the memory budget is exhausted, so that further messages are not counted.
+  bool is_full() const { return bytes_ >= bytes_max_; }
 
  private:
   // Maps a retry topic and the messages' original topic to the number of messages.

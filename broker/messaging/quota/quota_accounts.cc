@@ -15,6 +15,7 @@ namespace {
 
 using protocol::QuotaLimit;
 constexpr std::chrono::milliseconds kAccountSweepPeriod{10'000};
+constexpr std::int64_t kReachedForUs = 60'000'000;
 
 }  // namespace
 
@@ -48,8 +49,18 @@ void QuotaAccount::forget_closed_connections() {
   std::erase_if(connections_, [](const auto& connection) { return !connection.second(); });
 }
 
+QuotaUsage::Reached& QuotaAccount::note_reached(QuotaLimit limit, std::int64_t now_us) {
+  QuotaUsage::Reached& reached = usage_->reached[std::to_underlying(limit)];
+  reached.name = name_;
+  reached.value = quota_.limit(limit);
+  reached.until_us = now_us + kReachedForUs;
+  return reached;
+}
+
 Refusal QuotaAccount::refusal(protocol::ResponseCode code, QuotaLimit limit) {
   ++usage_->refused;
+  QuotaUsage::Reached& reached = note_reached(limit, clock_->steady_us());
+  reached.rejects_until_us = reached.until_us;
   return {code, Cause::kQuotaExceeded,
           fmt::format("the quota of {} is exceeded: {}={}", quota_.subject(),
                       protocol::kQuotaLimits[std::to_underlying(limit)].name, quota_.limit(limit))};
@@ -87,6 +98,8 @@ std::shared_ptr<QuotaAccount> QuotaAccounts::find(protocol::QuotaKind kind, std:
   if (found == accounts.end()) {
     found = accounts.emplace(key, std::make_shared<QuotaAccount>()).first;
     found->second->number_ = ++created_;
+    found->second->name_ = key;
+    found->second->clock_ = &context_.clock;
     if (!timer_) timer_ = context_.loop.every(kAccountSweepPeriod, [this] { sweep(); });
   }
   QuotaAccount& account = *found->second;
@@ -110,6 +123,24 @@ void QuotaAccounts::refresh(QuotaAccount& account) const {
 QuotaUsage QuotaAccounts::usage(const protocol::Quota& quota) const {
   const auto found = usages_.find({quota.kind, quota.name});
   return found == usages_.end() ? QuotaUsage() : *found->second;
+}
+
+std::vector<protocol::ReachedLimit> QuotaAccounts::reached() const {
+  const std::int64_t now_us = context_.clock.steady_us();
+  std::vector<protocol::ReachedLimit> limits;
+  for (const auto& [key, usage] : usages_) {
+    const auto& [kind, name] = key;
+    const state::QuotaTable::Quotas& quotas = context_.storage.state().quotas().all(kind);
+    const auto quota = quotas.find(name);
+    if (quota == quotas.end()) continue;
+    for (std::size_t i = 0; i < usage->reached.size(); ++i) {
+      const QuotaUsage::Reached& last = usage->reached[i];
+      if (last.until_us <= now_us || last.value != quota->second.limits[i]) continue;
+      limits.push_back({kind, name, last.name, static_cast<QuotaLimit>(i), last.value,
+                        last.rejects_until_us > now_us});
+    }
+  }
+  return limits;
 }
 
 void QuotaAccounts::sweep() {

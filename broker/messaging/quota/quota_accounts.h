@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "base/string_hash.h"
 #include "broker/common/refusal.h"
@@ -21,8 +22,15 @@ namespace gantry::broker {
 
 // The total usage of all users, topics or groups that one quota covers. Metrics report it.
 struct QuotaUsage {
-  std::array<std::uint64_t, protocol::kQuotaRates> used{};  // indexed by QuotaLimit
-  std::uint64_t delayed = 0, refused = 0;                   // numbers of requests
+  // The latest request that a limit has delayed or rejected. Reads are not noted here.
+  struct Reached {
+    std::string name;
+    std::int64_t value = 0;  // the limit at that time, or 0 if it was never reached
+    std::int64_t until_us = 0, rejects_until_us = 0;  // how long this is reported
+  };
+  std::array<Reached, protocol::kQuotaLimits.size()> reached{};  // indexed by QuotaLimit
+  std::array<std::uint64_t, protocol::kQuotaRates> used{};       // indexed by QuotaLimit
+  std::uint64_t delayed = 0, refused = 0;                        // numbers of requests
 };
 
 // Consumers that wait for a read quota draw sequence numbers and are served in that order. This
@@ -56,12 +64,16 @@ class QuotaAccount {
 
   // Builds the error for exceeding `limit`, and increments usage().refused.
   Refusal refusal(protocol::ResponseCode code, protocol::QuotaLimit limit);
+  // Notes for QuotaAccounts::reached() that `limit` has delayed a request.
+  QuotaUsage::Reached& note_reached(protocol::QuotaLimit limit, std::int64_t now_us);
 
  private:
   friend class QuotaAccounts;
   void forget_closed_connections();
   bool is_idle(std::int64_t now_us);
 
+  const Clock* clock_ = nullptr;
+  std::string name_;
   protocol::Quota quota_;
   std::uint64_t number_ = 0;
   std::shared_ptr<QuotaUsage> usage_;
@@ -83,6 +95,8 @@ class QuotaAccounts {
   // Reloads the account's limits, in case its quota was changed or deleted since find().
   void refresh(QuotaAccount& account) const;
   QuotaUsage usage(const protocol::Quota& quota) const;
+  // The limits that were reached in the last minute, and have not been changed since.
+  std::vector<protocol::ReachedLimit> reached() const;
 
  private:
   void sweep();

@@ -219,4 +219,9 @@ std::map<std::string, std::string, std::less<>> ReadQuota::throttled() const {
   return groups;
 }
 
+std::string_view ReadQuota::throttling_of(std::string_view group) const {
+  const auto found = throttled_.find(group);
+  return found == throttled_.end() ? std::string_view() : found->second.subject;
+}
+
 }  // namespace gantry::broker

@@ -86,6 +86,8 @@ class ReadQuota final : private LifecycleListener {
   // Maps each group that a quota has recently delayed to a label of that quota, such as "topic
   // orders".
   std::map<std::string, std::string, std::less<>> throttled() const;
+  // That label for one group, or an empty string.
+  std::string_view throttling_of(std::string_view group) const;
 
  private:
   void on_session_ended(SessionId session) override;

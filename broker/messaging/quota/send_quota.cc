@@ -64,10 +64,11 @@ std::int64_t SendQuota::charge(const Payers& payers, const protocol::RecordHost&
     if (!payer) continue;
     payer->take(kSendLimits[0], messages, now_us);
     payer->take(kSendLimits[1], bytes, now_us);
-    const std::int64_t debt_us =
-        std::max(payer->debt_us(kSendLimits[0], now_us), payer->debt_us(kSendLimits[1], now_us));
+    const std::int64_t rate_debt_us = payer->debt_us(kSendLimits[0], now_us);
+    const std::int64_t debt_us = std::max(rate_debt_us, payer->debt_us(kSendLimits[1], now_us));
     if (debt_us == 0) continue;
     ++payer->usage().delayed;
+    payer->note_reached(kSendLimits[debt_us == rate_debt_us ? 0 : 1], now_us);
     repaid_us_.use(sender_key(payer.get(), sender)) = now_us + debt_us;
     delay_us = std::max(delay_us, debt_us);
   }

@@ -10,14 +10,8 @@
 
 namespace gantry::broker {
 
+using protocol::MessageState;
 using protocol::TraceState;
-
-std::string excerpt(std::string_view text) {
-  std::size_t size = 200;
-  if (text.size() <= size) return std::string(text);
-  while (size > 0 && (static_cast<std::uint8_t>(text[size]) & 0xC0U) == 0x80) --size;
-  return std::string(text.substr(0, size)) + "...";
-}
 
 std::set<std::string> GroupExplainer::groups_of(const std::string& queue) const {
   const state::StateMachine& state = context_.storage.state();
@@ -57,7 +51,12 @@ MessageFilter GroupExplainer::filter_of(const std::string& topic, const FilterTe
 std::optional<std::string> GroupExplainer::mismatch(const std::string& group,
                                                     const std::string& queue,
                                                     std::string_view properties) const {
-  const FilterText text = lag_.filters().find(group, queue);
+  return rejection(queue, lag_.filters().find(group, queue), properties);
+}
+
+std::optional<std::string> GroupExplainer::rejection(const std::string& queue,
+                                                     const FilterText& text,
+                                                     std::string_view properties) const {
   if (matches_everything(text.expression)) return std::nullopt;
   if (text.type == protocol::kExpressionTypeSql92) {
     FilterBudget budget = FilterBudget::for_request();
@@ -70,6 +69,41 @@ std::optional<std::string> GroupExplainer::mismatch(const std::string& group,
   return fmt::format("tag '{}' is not in '{}'", excerpt(tag), excerpt(text.expression));
 }
 
+std::optional<TraceState> GroupExplainer::conflict(const std::string& group,
+                                                   const std::string& queue,
+                                                   std::string_view properties,
+                                                   const Handling& handling) const {
+  using enum Handling::Step;
+  constexpr std::int64_t kRowErrorMs = 200;
+  const ConsumerGroup* const online = clients_.consumers(group);
+  if (online == nullptr) return std::nullopt;
+  const MemberSubscriptions& members = online->member_subscriptions;
+  const bool is_recorded = handling.step == kSkipped || handling.step == kDelivered;
+  const std::int64_t latest_ms = handling.time_ms + kRowErrorMs;
+  const bool is_current =
+      members.differ() && (!is_recorded || latest_ms >= members.differ_since_ms());
+  const auto& former = members.former();
+  const bool is_former = former && handling.step != kPending && latest_ms >= former->since_ms &&
+                         handling.time_ms <= former->until_ms;
+  if (!is_current && !is_former) return std::nullopt;
+  std::vector<Faction> factions = factions_of(*online, queue, is_former);
+  if (factions.size() < 2) return std::nullopt;
+  for (Faction& one : factions) {
+    one.accepts = one.filter != nullptr &&
+                  !rejection(queue, {one.filter->type, one.filter->expression}, properties);
+  }
+  const bool owns_queues = online->consume_type != protocol::ConsumeType::kPop &&
+                           online->message_model == protocol::MessageModel::kClustering;
+  const Loss loss = loss_of(factions, handling, owns_queues);
+  if (loss == Loss::kNone) return std::nullopt;
+  return TraceState{MessageState::kSubscriptionsDiffer,
+                    fmt::format("{}; {}",
+                                loss == Loss::kCertain    ? "it was dropped"
+                                : loss == Loss::kPossible ? "it may have been dropped"
+                                                          : "it may be dropped or left waiting",
+                                factions_text(factions))};
+}
+
 std::optional<TraceState> GroupExplainer::obstacle(const std::string& group,
                                                    const std::string& queue) const {
   const state::StateMachine& state = context_.storage.state();
@@ -78,29 +112,31 @@ std::optional<TraceState> GroupExplainer::obstacle(const std::string& group,
   const std::string_view topic_name = lite ? lite->topic : queue;
   const auto* const topic = state.topics().find(topic_name);
   if (config != nullptr && !config->consume_enable)
-    return TraceState{"disabled", "consumption is disabled for the group"};
+    return TraceState{MessageState::kDisabled, "consumption is disabled for the group"};
   if (!may_read(context_, group, topic_name))
-    return TraceState{"disabled", "the group is forbidden to read the topic"};
+    return TraceState{MessageState::kDisabled, "the group is forbidden to read the topic"};
   if ((context_.config.broker_permission & protocol::kPermRead) == 0)
-    return TraceState{"disabled", "the broker is not readable"};
+    return TraceState{MessageState::kDisabled, "the broker is not readable"};
   if (topic != nullptr && (topic->perm & protocol::kPermRead) == 0)
-    return TraceState{"disabled", "the topic is not readable"};
+    return TraceState{MessageState::kDisabled, "the topic is not readable"};
   if (!context_.config.enable_property_filter &&
       lag_.filters().find(group, queue).type == protocol::kExpressionTypeSql92) {
-    return TraceState{"disabled", "the group's SQL92 filter needs enablePropertyFilter"};
+    return TraceState{MessageState::kDisabled,
+                      "the group's SQL92 filter needs enablePropertyFilter"};
   }
-  const auto throttled = quota_.throttled();
-  if (const auto found = throttled.find(group); found != throttled.end())
-    return TraceState{"throttled", "held by the quota of " + found->second};
+  if (const std::string_view quota = quota_.throttling_of(group); !quota.empty())
+    return TraceState{MessageState::kThrottled, fmt::format("held by the quota of {}", quota)};
   if (lite && config != nullptr && !has_all_lites(*config)) {
     const auto subscribers = state.lite_subscriptions().of_queue(queue);
     if (std::ranges::any_of(subscribers, [&](const auto& one) { return one.group == group; }))
       return std::nullopt;
-    return TraceState{"no consumer", "no consumer subscribes to the lite topic"};
+    return TraceState{MessageState::kNoConsumer, "no consumer subscribes to the lite topic"};
   }
-  if (clients_.consumers(group) == nullptr) return TraceState{"no consumer", "no consumer online"};
+  if (clients_.consumers(group) == nullptr)
+    return TraceState{MessageState::kNoConsumer, "no consumer online"};
   if (lag_.has_left(group, topic_name))
-    return TraceState{"no consumer", "the online consumers do not subscribe to the topic"};
+    return TraceState{MessageState::kNoConsumer,
+                      "the online consumers do not subscribe to the topic"};
   return std::nullopt;
 }
 
@@ -135,34 +171,42 @@ std::optional<TraceState> GroupExplainer::state_of(const std::string& group,
   if (lease != nullptr) {
     const std::int64_t left_ms = lease->visible_ms - context_.storage.store_time().passed_ms();
     if (left_ms <= 0)
-      return obstacle(group, queue).value_or(TraceState{"waiting", "due for redelivery"});
-    return TraceState{"in flight", "not acknowledged; visible again in " + duration_text(left_ms)};
+      return obstacle(group, queue)
+          .value_or(TraceState{MessageState::kWaiting, "due for redelivery"});
+    return TraceState{MessageState::kInFlight,
+                      "not acknowledged; visible again in " + duration_text(left_ms)};
   }
   if (!broadcasts && (stored > offset || (window != nullptr && window->next() > offset)))
     return std::nullopt;
+  if (auto state = conflict(group, queue, properties, {})) return state;
   if (auto why = mismatch(group, queue, properties))
-    return TraceState{"filtered out", *std::move(why)};
-  if (broadcasts) return TraceState{"broadcast", "its consumers keep their own offsets"};
+    return TraceState{MessageState::kFilteredOut, *std::move(why)};
+  if (broadcasts)
+    return TraceState{MessageState::kBroadcast, "its consumers keep their own offsets"};
   const auto named = resolve_queue(context_, queue);
   if (!named || id >= named->config.read_queue_nums)
-    return TraceState{"disabled", "the queue is not readable"};
+    return TraceState{MessageState::kDisabled, "the queue is not readable"};
   const QueueOffset first = lag_.first_unconsumed(of, named->bounds(id));
-  if (first > offset) return TraceState{"skipped", "the group starts after this message"};
+  if (first > offset)
+    return TraceState{MessageState::kSkipped, "the group starts after this message"};
 
   const std::int64_t count = offset - (window == nullptr ? first : window->next());
   const std::string ahead = fmt::format("{} message{} ahead", count, count == 1 ? "" : "s");
   const bool is_pulled = is_held(group, place);
-  if (auto state = obstacle(group, queue); state && !(is_pulled && state->state == "throttled")) {
+  if (auto state = obstacle(group, queue);
+      state && !(is_pulled && state->state == MessageState::kThrottled)) {
     state->detail = fmt::format("{}; {}", ahead, state->detail);
     return state;
   }
   if (first < offset && is_ordered(of)) {
-    return TraceState{"blocked", fmt::format("behind the ordered message at offset {}", first.v)};
+    return TraceState{MessageState::kBlocked,
+                      fmt::format("behind the ordered message at offset {}", first.v)};
   }
   if (is_pulled) {
-    return TraceState{"in flight", fmt::format("pulled, but the committed offset is {}", first.v)};
+    return TraceState{MessageState::kInFlight,
+                      fmt::format("pulled, but the committed offset is {}", first.v)};
   }
-  return TraceState{"waiting", ahead};
+  return TraceState{MessageState::kWaiting, ahead};
 }
 
 }  // namespace gantry::broker

@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 
-#include "broker/common/recent_table.h"
 #include "broker/common/topic_check.h"
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/client/pull_rules.h"
@@ -14,17 +13,17 @@
 #include "broker/messaging/lock/lock_service.h"
 #include "broker/messaging/quota/read_quota.h"
 #include "broker/messaging/trace/message_copy.h"
+#include "broker/messaging/trace/progress_sampler.h"
+#include "broker/messaging/trace/subscription_conflict.h"
 #include "protocol/message_history.h"
-#include "runtime/slices.h"
 
 namespace gantry::broker {
 
-class GroupExplainer final : private LifecycleListener {
+class GroupExplainer {
  public:
   GroupExplainer(MessagingContext& context, const ClientManager& clients, LagService& lag,
                  const LockService& locks, const PullRules& rules, const ReadQuota& quota)
-      : LifecycleListener(context.lifecycle, Stage::kBackground),
-        context_(context),
+      : context_(context),
         clients_(clients),
         lag_(lag),
         locks_(locks),
@@ -36,6 +35,11 @@ class GroupExplainer final : private LifecycleListener {
   // Returns why the group's current filter rejects the message, or nullopt if it matches.
   std::optional<std::string> mismatch(const std::string& group, const std::string& queue,
                                       std::string_view properties) const;
+  // Returns a state if different subscriptions of the members have lost the message, or can lose
+  // it.
+  std::optional<protocol::TraceState> conflict(const std::string& group, const std::string& queue,
+                                               std::string_view properties,
+                                               const Handling& handling) const;
   // Whether the message is leased to the group, or is below the offset up to which it has pulled.
   bool is_held(const std::string& group, const QueuePlace& place) const;
   // Returns nullopt if the group has moved past the message.
@@ -46,23 +50,14 @@ class GroupExplainer final : private LifecycleListener {
                                      const TopicCheck& may) const;
 
  private:
-  struct Progress {
-    QueueOffset oldest{-1};  // the oldest unconsumed offset
-    std::int64_t since_ms = 0, sampled_ms = 0;
-  };
   class Survey;
 
-  void on_leading(Term term) override;
-  void on_following() override { timer_.reset(); }
-  void on_stopping() override { timer_.reset(); }
-
-  // Notes where each online group is, so that a stuck group can be told from a slow one.
-  // `count` is the number of queues in this period so far. Returns true after the last slice.
-  bool sample(std::size_t& count, WorkBudget& budget);
   // Returns what keeps the group from reading any message of the queue.
   std::optional<protocol::TraceState> obstacle(const std::string& group,
                                                const std::string& queue) const;
   bool is_ordered(const state::QueueKey& of) const;
+  std::optional<std::string> rejection(const std::string& queue, const FilterText& text,
+                                       std::string_view properties) const;
   MessageFilter filter_of(const std::string& topic, const FilterText& text) const;
 
   MessagingContext& context_;
@@ -71,13 +66,7 @@ class GroupExplainer final : private LifecycleListener {
   const LockService& locks_;
   const PullRules& rules_;
   const ReadQuota& quota_;
-  RecentTable<Progress> progress_;
-  std::string next_group_;  // where the next sample continues
-  runtime::Slices sampling_{context_.loop, context_.clock};
-  std::unique_ptr<runtime::Timer> timer_;
+  ProgressSampler progress_{context_, clients_, lag_};
 };
-
-// Shortens a user's text for a sentence, at a character boundary.
-std::string excerpt(std::string_view text);
 
 }  // namespace gantry::broker

@@ -2,6 +2,9 @@
 // The part of GroupExplainer that is about a whole group.
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "broker/common/pop_time.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/read/offset_by_time.h"
 #include "broker/messaging/trace/group_explainer.h"
@@ -12,56 +15,21 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::chrono::seconds kProgressPeriod{2};
-constexpr std::size_t kSampledQueuesMax = 2000;  // per period
+using protocol::LagCause;
+
 // Clients commit their offsets every 5 s, and first after 10 s.
 constexpr std::int64_t kStuckAfterMs = 15'000;
 constexpr std::size_t kExplainedTopicsMax = 200, kQueueReasonsMax = 20;
+constexpr std::size_t kSubscriberBytesMax = 2U << 20;
 // How many of a topic's newest messages are tested against a tag filter, or an SQL92 filter.
 constexpr std::int64_t kTagSamples = 1024, kSqlSamples = 128;
 
+LagCause cause_of_obstacle(protocol::MessageState state) {
+  if (state == protocol::MessageState::kThrottled) return LagCause::kThrottled;
+  return state == protocol::MessageState::kNoConsumer ? LagCause::kNoConsumer : LagCause::kDisabled;
+}
+
 }  // namespace
-
-void GroupExplainer::on_leading(Term /*term*/) {
-  progress_ = {};
-  timer_ = context_.loop.every(kProgressPeriod, [this] {
-    if (sampling_.is_running()) return;
-    sampling_.start({[this, count = std::size_t{0}](WorkBudget& budget) mutable {
-      return sample(count, budget);
-    }});
-  });
-}
-
-bool GroupExplainer::sample(std::size_t& count, WorkBudget& budget) {
-  constexpr WorkBudget::Cost kQueueCost{700};
-  if (!context_.storage.leading()) return true;
-  const std::int64_t now_ms = context_.clock.steady_us() / 1000;
-  const auto& groups = clients_.all_consumers();
-  auto group = groups.lower_bound(next_group_);
-  for (; group != groups.end() && count < kSampledQueuesMax && !budget.is_spent(); ++group) {
-    for (const auto& [topic, subscription] : group->second.subscriptions) {
-      if (++count > 2 * kSampledQueuesMax) break;
-      const std::vector<QueueLag> queues = lag_.unfiltered_lag(group->first, topic);
-      count += queues.size();
-      budget.spend(kQueueCost, 1 + queues.size());
-      for (std::size_t id = 0; id < queues.size(); ++id) {
-        const std::uint64_t key = hashed_key(group->first, topic, id);
-        const auto oldest = queues[id].oldest_unacknowledged;
-        if (!oldest) {
-          progress_.erase(key);
-          continue;
-        }
-        Progress& progress = progress_.use(key);
-        // A long pause between samples means that the group was offline.
-        if (progress.oldest != *oldest || now_ms - progress.sampled_ms > kStuckAfterMs)
-          progress = {*oldest, now_ms};
-        progress.sampled_ms = now_ms;
-      }
-    }
-  }
-  next_group_ = group == groups.end() ? "" : group->first;
-  return group == groups.end() || count >= kSampledQueuesMax;
-}
 
 // Collects the reasons of one group.
 class GroupExplainer::Survey {
@@ -72,13 +40,89 @@ class GroupExplainer::Survey {
         context_(explainer.context_),
         lookup_(lookup),
         group_(group),
-        may_(may) {}
+        may_(may),
+        online_(explainer.clients_.consumers(group)) {}
+
+  protocol::GroupExplanation run() && {
+    const std::vector<std::string> topics = choose_topics();
+    for (const std::string& topic : topics) add_topic(topic);
+    add_failures(topics);
+    if (const std::string dlq = protocol::dlq_topic(group_); may_see(dlq)) add_dead_letters(dlq);
+    if (online_ != nullptr) add_subscribers();
+    const auto* const config = context_.storage.state().groups().find(group_);
+    if (explainer_.locks_.any_held(group_) ||
+        (config != nullptr && config->consume_message_orderly))
+      result_.is_ordered = true;
+    if (online_ != nullptr && explainer_.progress_.is_incomplete())
+      notes_.insert("The broker's memory budget for finding stuck queues is exhausted.");
+    result_.notes.assign(notes_.begin(), notes_.end());
+    std::ranges::stable_partition(
+        result_.reasons, [](const protocol::LagReason& one) { return is_root_cause(one.reason); });
+    return std::move(result_);
+  }
+
+ private:
+  // A user who may consume a topic learns nothing new from the reasons.
+  bool may_see(std::string_view topic) const {
+    return !may_ || may_(topic, access::kGet) || may_(topic, access::kSub);
+  }
+  bool members_differ() const {
+    return online_ != nullptr && online_->member_subscriptions.differ();
+  }
+
+  // Returns the topics to examine, sorted. If there are too many, those with symptoms are chosen.
+  std::vector<std::string> choose_topics() {
+    std::set<std::string> all, suspects;
+    for (std::string& topic : explainer_.lag_.topics_of(group_)) all.insert(std::move(topic));
+    for (std::string& topic : explainer_.lag_.topics_with_retries(lookup_, group_))
+      suspects.insert(std::move(topic));
+    if (members_differ()) add_disputed_topics(suspects);
+    all.insert(suspects.begin(), suspects.end());
+    std::vector<std::string> topics;
+    for (const std::string& topic : all) (may_see(topic) ? topics : hidden_).push_back(topic);
+    if (!hidden_.empty()) {
+      notes_.insert(
+          fmt::format("{} of the group's topics were not examined, because you may not read them.",
+                      hidden_.size()));
+    }
+    if (topics.size() <= kExplainedTopicsMax) return topics;
+    notes_.insert(fmt::format("Only {} of the group's {} topics were examined.",
+                              kExplainedTopicsMax, topics.size()));
+    std::set<std::pair<std::int64_t, std::string>> ranked;
+    for (std::string& topic : topics) {
+      const std::int64_t rank = suspects.contains(topic)
+                                    ? INT64_MIN
+                                    : -explainer_.progress_.sampled_idle_ms(group_, topic);
+      ranked.emplace(rank, std::move(topic));
+    }
+    topics.clear();
+    for (auto at = ranked.begin(); topics.size() < kExplainedTopicsMax; ++at)
+      topics.push_back(at->second);
+    std::ranges::sort(topics);
+    return topics;
+  }
+
+  void add_disputed_topics(std::set<std::string>& topics) const {
+    const auto& variants = online_->member_subscriptions.variants();
+    std::map<std::pair<std::string_view, std::uint64_t>, std::size_t>
+        counts;  // by topic and filter
+    for (const auto& [key, variant] : variants) {
+      for (const auto& [topic, filter] : variant.filters)
+        ++counts[{topic, filter_key(filter.type, filter.expression)}];
+    }
+    for (const auto& [subscription, count] : counts) {
+      if (count < variants.size()) topics.emplace(subscription.first);
+    }
+  }
 
   void add_topic(const std::string& topic) {
     const std::vector<QueueLag> queues = explainer_.lag_.lag(lookup_, group_, topic);
     const auto obstacle = explainer_.obstacle(group_, topic);
-    const std::size_t known = result.reasons.size();
+    const std::vector<std::int64_t> idle_ms = explainer_.progress_.idle_ms(group_, topic);
+    const std::size_t known = result_.reasons.size();
+    std::map<LagCause, std::size_t> unlisted;
     std::int64_t messages = 0;
+    bool has_unread_queue = false;
     for (std::size_t id = 0; id < queues.size(); ++id) {
       messages += queues[id].messages();
       const auto oldest = queues[id].oldest_unacknowledged;
@@ -86,54 +130,57 @@ class GroupExplainer::Survey {
       const QueuePlace place{topic, static_cast<std::int32_t>(id), *oldest};
       const auto stored_ms = store_time_at(context_, lookup_, topic, place.queue_id, *oldest);
       if (!stored_ms) continue;
-      if (result.oldest_waiting_ms == 0 || *stored_ms < result.oldest_waiting_ms)
-        result.oldest_waiting_ms = *stored_ms;
-      if (!obstacle && result.reasons.size() < kQueueReasonsMax)
-        add_queue(place, queues[id], context_.clock.wall_ms() - *stored_ms);
+      if (result_.oldest_waiting_ms == 0 || *stored_ms < result_.oldest_waiting_ms)
+        result_.oldest_waiting_ms = *stored_ms;
+      const std::int64_t age_ms = context_.clock.wall_ms() - *stored_ms;
+      if (age_ms >= kStuckAfterMs && queues[id].inflight == 0) has_unread_queue = true;
+      if (obstacle) continue;
+      auto reason =
+          queue_reason(place, queues[id], id < idle_ms.size() ? std::min(age_ms, idle_ms[id]) : 0);
+      if (!reason) continue;
+      if (++queue_reasons_ > kQueueReasonsMax) {
+        ++unlisted[reason->reason];
+        continue;
+      }
+      reason->message_id = id_at(place);
+      result_.reasons.push_back(*std::move(reason));
     }
-    if (messages > 0 && result.reasons.size() == known) {
+    for (const auto& [cause, count] : unlisted)
+      result_.reasons.push_back(
+          {cause, fmt::format("{} queues that are not listed", count), topic});
+    const bool is_retries = protocol::is_retry_topic(topic);
+    if (messages > 0 && result_.reasons.size() == known) {
       const std::string waiting = fmt::format("{} waiting", messages);
       if (obstacle) {
-        result.reasons.push_back({obstacle->state, waiting + "; " + obstacle->detail, topic});
+        result_.reasons.push_back(
+            {cause_of_obstacle(obstacle->state), waiting + "; " + obstacle->detail, topic});
       } else {
-        result.reasons.push_back(
-            {protocol::is_retry_topic(topic) ? "retrying" : "backlog", waiting, topic});
+        result_.reasons.push_back(
+            {is_retries ? LagCause::kRetrying : LagCause::kBacklog, waiting, topic});
       }
     }
-    if (protocol::is_retry_topic(topic)) return;
+    if (is_retries) {
+      due_retries_ += messages;
+      return;
+    }
     const FilterText filter = explainer_.lag_.filters().find(group_, topic);
-    if (!filter.expression.empty()) result.filters[topic] = {filter.type, filter.expression};
+    if (!filter.expression.empty()) result_.filters[topic] = {filter.type, filter.expression};
+    if (add_conflict(topic, has_unread_queue)) return;
     if (messages == 0 && !matches_everything(filter.expression))
       test_filter(topic, filter, static_cast<std::int32_t>(queues.size()));
   }
 
-  void add_dead_letters(const std::string& topic) {
-    const auto queue = queue_bounds(context_, topic, 0);
-    if (!queue || queue->min == queue->max) return;
-    result.reasons.push_back({"dead letters",
-                              fmt::format("{} in the dead-letter queue", queue->max - queue->min),
-                              topic, -1, id_at({topic, 0, queue->max - 1})});
-  }
-
-  protocol::GroupExplanation result;
-
- private:
-  void add_queue(const QueuePlace& place, const QueueLag& lag, std::int64_t age_ms) {
+  std::optional<protocol::LagReason> queue_reason(const QueuePlace& place, const QueueLag& lag,
+                                                  std::int64_t idle_ms) const {
     const auto& [topic, id, offset] = place;
     const auto* const window = context_.storage.state().pops().find(group_, topic, id);
     const auto* const lease = window == nullptr ? nullptr : window->find(offset);
-    const Progress progress =
-        explainer_.progress_.value_or(hashed_key(group_, topic, static_cast<std::size_t>(id)), {});
-    const auto committed = context_.storage.offsets().query(group_, topic, id);
-    const bool has_moved = committed.value_or(progress.oldest) > progress.oldest;
-    const std::int64_t idle_ms =
-        has_moved ? 0 : std::min(age_ms, progress.sampled_ms - progress.since_ms);
-    protocol::LagReason reason{"stuck", {}, topic, id};
+    protocol::LagReason reason{LagCause::kStuck, {}, topic, id};
     if (lease != nullptr && lease->returns > 0) {
-      reason.reason = "retrying";
+      reason.reason = LagCause::kRetrying;
       reason.detail = fmt::format("offset {} was delivered {} times", offset.v, lease->returns + 1);
     } else if (idle_ms < kStuckAfterMs) {
-      return;
+      return std::nullopt;
     } else if (lag.inflight > 0) {
       reason.detail = fmt::format("offset {} was delivered, and is unfinished after {}", offset.v,
                                   duration_text(idle_ms));
@@ -142,9 +189,110 @@ class GroupExplainer::Survey {
           fmt::format("no consumer has fetched offset {} for {}", offset.v, duration_text(idle_ms));
     }
     if (lag.inflight > 0 && lag.messages() > 1 && explainer_.is_ordered({group_, topic, id}))
-      reason.reason = "blocked";
-    reason.message_id = id_at(place);
-    result.reasons.push_back(std::move(reason));
+      reason.reason = LagCause::kBlocked;
+    return reason;
+  }
+
+  // Returns whether the members disagree on the topic.
+  bool add_conflict(const std::string& topic, bool has_unread_queue) {
+    if (!members_differ()) return false;
+    const std::vector<Faction> factions = factions_of(*online_, topic, false);
+    if (factions.size() < 2) return false;
+    // Pull consumers may assign queues themselves, and broadcasting consumers share none. Either
+    // may then rightly read different topics.
+    const auto filters =
+        std::ranges::count_if(factions, [](const Faction& one) { return one.filter != nullptr; });
+    const bool may_split = online_->consume_type == protocol::ConsumeType::kActively ||
+                           online_->message_model == protocol::MessageModel::kBroadcasting;
+    if (filters == 1 && may_split && !has_unread_queue) return false;
+    result_.reasons.push_back({LagCause::kSubscriptionsDiffer, factions_text(factions), topic});
+    return true;
+  }
+
+  // The retries of a topic that the user may not see are shown under the group's retry topic.
+  void add_failures(const std::vector<std::string>& topics) {
+    const std::string retries = protocol::retry_topic(group_);
+    for (const std::string& topic : topics) {
+      if (topic == retries || !protocol::is_retry_topic(topic)) add_failures_in(topic, topic);
+    }
+    for (const std::string& topic :
+         std::span(hidden_).first(std::min(hidden_.size(), kExplainedTopicsMax))) {
+      if (!protocol::is_retry_topic(topic)) add_failures_in(topic, retries);
+    }
+    if (explainer_.lag_.misses_retries())
+      notes_.insert("The broker's memory budget for counting retries is exhausted.");
+  }
+
+  void add_failures_in(const std::string& topic, const std::string& shown_topic) {
+    const auto waiting = explainer_.lag_.waiting_retries(lookup_, group_, topic);
+    if (!waiting) notes_.insert("The broker is still counting the messages that wait for a retry.");
+    const FailureRate rate = failure_rate(topic, waiting.value_or(0));
+    if (is_failing(rate)) {
+      std::string detail = fmt::format("{} waiting for a retry", rate.unfinished);
+      if (rate.delivered > 0)
+        detail += fmt::format("; {} of the last {} deliveries failed", rate.failed, rate.delivered);
+      result_.reasons.push_back({LagCause::kFailing, std::move(detail), shown_topic});
+    } else if (waiting > 0) {
+      result_.reasons.push_back(
+          {LagCause::kRetrying, fmt::format("{} waiting for a retry", *waiting), shown_topic});
+    }
+  }
+
+  // A push consumer fails a message by sending it back. A POP consumer postpones it or lets it time
+  // out, which the counters show only when the message is delivered again.
+  FailureRate failure_rate(const std::string& topic, std::int64_t waiting) {
+    if (protocol::is_retry_topic(topic)) return {waiting};
+    const state::StateMachine& state = context_.storage.state();
+    const DeliveryOutcomes recent = explainer_.progress_.recent_outcomes(group_, topic);
+    FailureRate rate{waiting, recent.sent_back, recent.delivered};
+    if (recent.sent_back > 0) rate.unfinished += std::exchange(due_retries_, 0);
+    if (state.pops().tree().topics(group_) != nullptr) rate.failed += recent.redelivered;
+    if (const auto* const windows = state.pops().tree().queues(group_, topic)) {
+      const std::int64_t now_ms = context_.storage.store_time().passed_ms();
+      for (const auto& [id, window] : *windows) {
+        if (!window.attempt().empty()) result_.is_ordered = true;
+        for (const auto& [offset, lease] : window.leases()) {
+          const bool is_postponed = waits_for_next_attempt(lease, now_ms);
+          if (is_postponed && lease.returns == 0) ++rate.failed;
+          if (!is_postponed && lease.returns > 0) ++rate.unfinished;
+        }
+      }
+    } else if (const auto* const config = state.topics().find(topic);
+               config && config->has_lites()) {
+      rate.failed += waiting;
+    }
+    rate.delivered = std::max(rate.delivered, recent.sent_back);
+    rate.failed = std::min(rate.failed, rate.delivered);
+    return rate;
+  }
+
+  void add_dead_letters(const std::string& topic) {
+    const auto queue = queue_bounds(context_, topic, 0);
+    if (!queue || queue->min == queue->max) return;
+    result_.reasons.push_back({LagCause::kDeadLetters,
+                               fmt::format("{} in the dead-letter queue", queue->max - queue->min),
+                               topic, -1, id_at({topic, 0, queue->max - 1})});
+  }
+
+  void add_subscribers() {
+    std::map<MemberSubscriptions::Key, std::set<std::string>> ids;
+    for (const auto& [id, channel] : online_->channels)
+      ids[channel.subscriptions_key].insert(channel.client_id);
+    std::size_t bytes = 0, members = 0;
+    for (const auto& [key, variant] : online_->member_subscriptions.variants()) {
+      bytes += variant.bytes;
+      for (const std::string& id : ids[key]) bytes += id.size();
+      if (bytes > kSubscriberBytesMax) {
+        notes_.insert(fmt::format("Only the subscriptions of {} members are shown.", members));
+        return;
+      }
+      members += ids[key].size();
+      protocol::Subscribers& subscribers = result_.subscribers.emplace_back();
+      subscribers.client_ids.assign(ids[key].begin(), ids[key].end());
+      for (const auto& subscription : variant.filters) {
+        if (may_see(subscription.first)) subscribers.filters.insert(subscription);
+      }
+    }
   }
 
   void test_filter(const std::string& topic, const FilterText& text, std::int32_t queues) {
@@ -174,11 +322,15 @@ class GroupExplainer::Survey {
         if (bytes_read_ <= kLookupBytesMax) newest = std::max(newest, entry.position);
       }
     }
-    if (tested == 0) return;
+    if (tested == 0) {
+      if (filter.needs_properties() && bytes_read_ > kLookupBytesMax)
+        notes_.insert("Not all filters were tested, because the messages are too large.");
+      return;
+    }
     const auto copy = copy_at(newest);
     const auto why = copy ? explainer_.mismatch(group_, topic, copy->properties) : std::nullopt;
-    result.reasons.push_back(
-        {"filter matches nothing",
+    result_.reasons.push_back(
+        {LagCause::kFilterMatchesNothing,
          fmt::format("none of the newest {} messages matches{}", tested, why ? "; " + *why : ""),
          topic, -1, copy ? copy->id : ""});
   }
@@ -195,7 +347,7 @@ class GroupExplainer::Survey {
   std::string id_at(const QueuePlace& place) {
     const auto found = message_at(context_, lookup_, place.queue, place.queue_id, place.offset);
     const auto copy = found ? copy_at(found->position) : std::nullopt;
-    return copy && (!may_ || may_(copy->origin, access::kGet)) ? copy->id : "";
+    return copy && may_see(copy->origin) ? copy->id : "";
   }
 
   const GroupExplainer& explainer_;
@@ -203,20 +355,17 @@ class GroupExplainer::Survey {
   LogLookup& lookup_;
   const std::string& group_;
   const TopicCheck& may_;
-  std::size_t bytes_read_ = 0;
+  const ConsumerGroup* const online_;
+  protocol::GroupExplanation result_;
+  std::set<std::string> notes_;
+  std::vector<std::string> hidden_;  // the topics that the user may not see
+  std::int64_t due_retries_ = 0;     // the lag in retry topics, until a topic has claimed it
+  std::size_t queue_reasons_ = 0, bytes_read_ = 0;
 };
 
 protocol::GroupExplanation GroupExplainer::explain(LogLookup& lookup, const std::string& group,
                                                    const TopicCheck& may) const {
-  Survey survey(*this, lookup, group, may);
-  std::size_t count = 0;
-  for (const std::string& topic : lag_.topics_of(group)) {
-    if ((!may || may(topic, access::kGet)) && ++count <= kExplainedTopicsMax)
-      survey.add_topic(topic);
-  }
-  if (const std::string dlq = protocol::dlq_topic(group); !may || may(dlq, access::kGet))
-    survey.add_dead_letters(dlq);
-  return std::move(survey.result);
+  return Survey(*this, lookup, group, may).run();
 }
 
 }  // namespace gantry::broker

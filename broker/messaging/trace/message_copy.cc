@@ -72,6 +72,13 @@ bool MessageCopy::has_id_or_key(std::string_view word) const {
   return found;
 }
 
+std::string excerpt(std::string_view text) {
+  std::size_t size = 200;
+  if (text.size() <= size) return std::string(text);
+  while (size > 0 && (static_cast<std::uint8_t>(text[size]) & 0xC0U) == 0x80) --size;
+  return std::string(text.substr(0, size)) + "...";
+}
+
 std::string duration_text(std::int64_t ms) {
   if (ms < 1000) return fmt::format("{} ms", std::max<std::int64_t>(ms, 0));
   if (ms < 120'000) return fmt::format("{} s", (ms + 500) / 1000);

@@ -42,5 +42,7 @@ struct MessageCopy {
 
 // Formats a duration as "250 ms", "10 s", "5 min" or "3 h".
 std::string duration_text(std::int64_t ms);
+// Shortens a user's text for a sentence, at a character boundary.
+std::string excerpt(std::string_view text);
 
 }  // namespace gantry::broker

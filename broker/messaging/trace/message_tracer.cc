@@ -23,6 +23,7 @@ namespace {
 constexpr std::size_t kTracesMax = 8, kTracedMessagesMax = 10, kSearchedTopicsMax = 5000;
 // These limits apply to each message.
 constexpr std::size_t kTracedGroupsMax = 200, kTracedCopiesMax = 200, kTracedRowsMax = 500;
+constexpr std::size_t kSearchedDeadLetterTopicsMax = 1000;
 // A pending copy moves from one of these topics to its destination. They are searched first, so a
 // copy that was no longer pending is then found at its destination.
 constexpr std::array kStagingTopics = {state::kTransHalfTopic, state::kScheduleTopic,
@@ -191,16 +192,7 @@ class MessageTracer::Search {
       if (is_new) groups->second = tracer_.explainer_.groups_of(queue);
       for (const std::string& group : groups->second) add(group, queue);
     }
-    // A dead letter outlives its group's subscription and offsets.
-    const auto& topics = context_.storage.state().topics().all();
-    auto topic = topics.lower_bound(std::string_view(protocol::dlq_topic(request_.group)));
-    for (std::size_t count = 0; topic != topics.end() && count < kTracedGroupsMax;
-         ++topic, ++count) {
-      const std::string& name = (*topic)->topic_name;
-      if (!protocol::is_dlq_topic(name)) break;
-      if (const std::string group = name.substr(protocol::kDlqTopicPrefix.size()); shows(group))
-        message.owners.emplace(name, group);
-    }
+    add_dead_letter_topics(message);
     for (const auto& [position, copy] : message.copies) {
       if (!copy.is_retry_or_dead_letter() || !protocol::is_dlq_topic(copy.destination)) continue;
       const std::string group = copy.destination.substr(protocol::kDlqTopicPrefix.size());
@@ -209,6 +201,27 @@ class MessageTracer::Search {
     if (message.readers.empty() &&
         context_.storage.state().groups().find(request_.group) != nullptr)
       add(request_.group, origin);
+  }
+
+  // A dead letter outlives its group's subscription and offsets.
+  void add_dead_letter_topics(TracedMessage& message) {
+    const std::string prefix = protocol::dlq_topic(request_.group);
+    if (!request_.group.empty()) {
+      if (exists(prefix) && shows(request_.group)) message.owners.emplace(prefix, request_.group);
+      return;
+    }
+    const auto& topics = context_.storage.state().topics().all();
+    auto topic = topics.lower_bound(std::string_view(prefix));
+    for (std::size_t count = 0; topic != topics.end(); ++topic) {
+      const std::string& name = (*topic)->topic_name;
+      if (!protocol::is_dlq_topic(name)) return;
+      if (++count > kSearchedDeadLetterTopicsMax) {
+        has_skipped_dead_letters_ = true;
+        return;
+      }
+      if (const std::string group = name.substr(prefix.size()); shows(group))
+        message.owners.emplace(name, group);
+    }
   }
 
   void look_for_copies(TracedMessage& message, const std::string& topic) {
@@ -313,12 +326,13 @@ class MessageTracer::Search {
   std::vector<HistoryGap> gaps() const {
     std::vector<HistoryGap> all;
     for (const HistoryRow& row : gap_rows_) {
-      protocol::TraceEvent event{row.time_ms - row.value, "gap",
+      protocol::TraceEvent event{row.time_ms - row.value, protocol::EventKind::kGap,
                                  "a member has restarted; its last events can be missing"};
       if (row.kind == HistoryKind::kDropped)
         event.detail = "events were dropped for " + duration_text(row.value);
       if (row.kind == HistoryKind::kLeaderChanged)
-        event = {row.time_ms, "leader change", "events just before it can be missing"};
+        event = {row.time_ms, protocol::EventKind::kLeaderChange,
+                 "events just before it can be missing"};
       all.push_back({row.time_ms, std::move(event)});
     }
     std::ranges::stable_sort(all, {}, [](const HistoryGap& gap) { return gap.event.time_ms; });
@@ -357,6 +371,10 @@ class MessageTracer::Search {
           timeline_of(context_, tracer_.explainer_, message, all_gaps, are_copies_complete_));
     }
     for (const std::string& problem : lookups_.problems()) note_limit(problem);
+    if (has_skipped_dead_letters_) {
+      note_limit(fmt::format("Only {} dead-letter topics were searched. Name the group.",
+                             kSearchedDeadLetterTopicsMax));
+    }
     if (tracer_.deliveries_.is_dropping())
       note_limit("New events are being dropped, because the log does not accept them.");
     result_.notes.assign(notes_.begin(), notes_.end());
@@ -381,6 +399,7 @@ class MessageTracer::Search {
   std::set<HistoryRow> gap_rows_;
   std::set<std::string> notes_;
   bool are_copies_complete_ = false;
+  bool has_skipped_dead_letters_ = false;
   protocol::MessageTraces result_;
   Lifetime lifetime_;
 };

@@ -12,6 +12,9 @@
 namespace gantry::broker {
 namespace {
 
+using protocol::EventKind;
+using protocol::MessageState;
+
 class Timeline {
   using Kind = MessageCopy::Kind;
   using Event = protocol::TraceEvent;
@@ -55,7 +58,7 @@ class Timeline {
     if (own_ != nullptr && own_->kind != Kind::kQueued)
       trace.states.push_back(staged_state(is_complete));
     if (queued_ != nullptr && is_deleted(*queued_)) {
-      trace.states.push_back({"discarded", "the topic was deleted"});
+      trace.states.push_back({MessageState::kDiscarded, "the topic was deleted"});
       return;
     }
     for (const auto& [group, queue] : message_.readers) {
@@ -76,9 +79,13 @@ class Timeline {
     std::size_t count = 0;
     for (const auto& [until_ms, event] : gaps) {
       if (until_ms <= first_ms || (is_settled_ && event.time_ms > last_ms + kRelevantMs)) continue;
-      if (++count > kShownMax) break;
+      if (++count > kShownMax) continue;
       trace.events.push_back(event);
       trace.events.back().time_ms = std::max(event.time_ms, first_ms);
+    }
+    if (count > kShownMax) {
+      trace.events.push_back({trace.events.back().time_ms, EventKind::kGap,
+                              fmt::format("{} later gaps are not shown", count - kShownMax)});
     }
     std::ranges::stable_sort(trace.events, {}, &Event::time_ms);
   }
@@ -92,6 +99,7 @@ class Timeline {
     std::map<LogPosition, HistoryKind> last_row;  // by copy
     std::set<LogPosition> failed;                 // the copies that it has sent back
     LogPosition delivered{-1};                    // the copy of its latest delivery
+    std::int64_t read_ms = 0;                     // when a copy was last delivered or filtered out
   };
 
   // Returns the position after which the row's event happened. A merged row has the log end of its
@@ -119,7 +127,7 @@ class Timeline {
     if (before != nullptr && copy.kind != Kind::kQueued && copy.kind == before->kind &&
         copy.due_ms == before->due_ms)
       return;
-    Event event{copy.store_ms, "stored"};
+    Event event{copy.store_ms, EventKind::kStored};
     // If retention has moved a pending message, only the producer's time tells when it was sent.
     const bool may_have_moved = before == nullptr && copy.kind != Kind::kQueued &&
                                 copy.kind != Kind::kDiscarded && copy.born_ms > 0 &&
@@ -130,22 +138,22 @@ class Timeline {
     switch (copy.kind) {
       case Kind::kQueued:
         queued_ = &copy;
-        if (copy.is_of_transaction) event.event = "transaction committed";
+        if (copy.is_of_transaction) event.event = EventKind::kTransactionCommitted;
         event.detail = fmt::format("{}, queue {}, offset {}", context_.config.broker_name,
                                    copy.places.front().queue_id, copy.places.front().offset.v);
         break;
       case Kind::kDelayed:
-        event.event = "delayed";
+        event.event = EventKind::kDelayed;
         event.detail = "due in " + duration_text(copy.due_ms - event.time_ms);
         break;
       case Kind::kRecall:
-        event.event = "recalled";
+        event.event = EventKind::kRecalled;
         break;
       case Kind::kHalf:
-        event.event = "prepared";
+        event.event = EventKind::kPrepared;
         break;
       case Kind::kDiscarded:
-        event.event = "discarded";
+        event.event = EventKind::kDiscarded;
         break;
     }
     trace.events.push_back(std::move(event));
@@ -156,9 +164,9 @@ class Timeline {
     if (owner == message_.owners.end()) return;
     GroupProgress& group = groups_[owner->second];
     const MessageCopy* const before = std::exchange(group.copy, &copy);
-    Event event{copy.store_ms, "failed", {}, owner->second, group.client, group.address};
+    Event event{copy.store_ms, EventKind::kFailed, {}, owner->second, group.client, group.address};
     if (protocol::is_dlq_topic(copy.destination)) {
-      event.event = "dead-lettered";
+      event.event = EventKind::kDeadLettered;
       if (!copy.places.empty())
         event.detail = fmt::format("{}, offset {}", copy.destination, copy.places.front().offset.v);
     } else if (copy.kind != Kind::kQueued) {
@@ -166,8 +174,10 @@ class Timeline {
         return;
       event.detail = "retry in " + duration_text(copy.due_ms - copy.store_ms);
     } else {
-      trace.events.push_back(
-          {copy.store_ms, copy.retries == 0 ? "resent" : "retried", {}, owner->second});
+      trace.events.push_back({copy.store_ms,
+                              copy.retries == 0 ? EventKind::kResent : EventKind::kRetried,
+                              {},
+                              owner->second});
       return;
     }
     group.failed.insert(group.delivered);
@@ -184,24 +194,26 @@ class Timeline {
     switch (row.kind) {
       case kDelivered: {
         if (last == kDelivered && row.value > 0) {
-          event.event = "timed out";
+          event.event = EventKind::kTimedOut;
           trace.events.push_back(event);
         }
         const std::size_t space = source.client.find(' ');
         event.address = group.address = source.client.substr(0, space);
         event.client = group.client =
             space == std::string::npos ? "" : source.client.substr(space + 1);
-        event.event = "delivered";
+        event.event = EventKind::kDelivered;
         event.attempt = static_cast<std::int32_t>(std::min<std::int64_t>(
             saturating_add(row.value, std::int64_t{copy.retries} + 1), INT32_MAX));
         event.detail = fmt::format("attempt {}", event.attempt);
         group.delivered = position;
+        group.read_ms = time_ms;
         group.failed.erase(position);
         break;
       }
       case kSkipped:
         if (last == kSkipped) return;
-        event = {time_ms, "filtered out",
+        group.read_ms = time_ms;
+        event = {time_ms, EventKind::kFilteredOut,
                  explainer_.mismatch(source.group, source.topic, copy.properties).value_or(""),
                  source.group};
         break;
@@ -211,14 +223,14 @@ class Timeline {
         if (last == row.kind || group.failed.contains(position) ||
             (row.kind == kCommitted && last != kDelivered))
           return;
-        event.event = row.kind == kCommitted ? "committed" : "acknowledged";
+        event.event = row.kind == kCommitted ? EventKind::kCommitted : EventKind::kAcknowledged;
         break;
       case kPostponed:
-        event.event = "postponed";
+        event.event = EventKind::kPostponed;
         event.detail = "visible again in " + duration_text(row.value);
         break;
       default:
-        event = {time_ms, "reset", fmt::format("to offset {}", row.value), source.group};
+        event = {time_ms, EventKind::kReset, fmt::format("to offset {}", row.value), source.group};
     }
     group.last_row[position] = row.kind;
     trace.events.push_back(std::move(event));
@@ -238,22 +250,23 @@ class Timeline {
     for (const auto& [position, copy] : std::views::reverse(message_.copies)) {
       if (copy.kind == Kind::kDelayed && copy.is_pending && !copy.is_retry_or_dead_letter() &&
           !is_recalled(copy))
-        return {"delayed", "due in " + duration_text(copy.due_ms - context_.clock.wall_ms())};
+        return {MessageState::kDelayed,
+                "due in " + duration_text(copy.due_ms - context_.clock.wall_ms())};
     }
-    if (is_recalled(*own_)) return {"recalled", "the producer has recalled it"};
+    if (is_recalled(*own_)) return {MessageState::kRecalled, "the producer has recalled it"};
     if (own_->kind == Kind::kDiscarded)
-      return {"discarded", fmt::format("the transaction had no outcome; see {}",
-                                       state::kTransCheckMaxTimeTopic)};
+      return {MessageState::kDiscarded, fmt::format("the transaction had no outcome; see {}",
+                                                    state::kTransCheckMaxTimeTopic)};
     if (own_->is_pending && own_->kind == Kind::kHalf)
-      return {"open transaction", fmt::format("checks so far: {}", own_->checks)};
-    if (is_deleted(*own_)) return {"unknown", "the topic was deleted"};
+      return {MessageState::kOpenTransaction, fmt::format("checks so far: {}", own_->checks)};
+    if (is_deleted(*own_)) return {MessageState::kUnknown, "the topic was deleted"};
     const bool may_have_expired =
         own_->position < context_.storage.state().topics().retained_from(own_->origin);
     // Without an id of its own, a later copy cannot be linked to this one.
     if (own_->kind == Kind::kHalf && is_complete && !may_have_expired &&
         own_->id != own_->offset_id)
-      return {"rolled back", "the transaction ended without a message"};
-    return {"unknown", "it no longer waits, and no later copy was found"};
+      return {MessageState::kRolledBack, "the transaction ended without a message"};
+    return {MessageState::kUnknown, "it no longer waits, and no later copy was found"};
   }
 
   // Whether a group that has a retry or a dead letter gets the message from its topic once more.
@@ -266,7 +279,8 @@ class Timeline {
     // A consumer sends a message back before it commits the offset.
     if (group.copy->position > queued_->position && explainer_.is_held(name, place)) return false;
     const auto state = explainer_.state_of(name, place, queued_->properties);
-    return state && state->state != "filtered out" && state->state != "skipped";
+    return state && state->state != MessageState::kFilteredOut &&
+           state->state != MessageState::kSkipped;
   }
 
   std::optional<State> group_state(const std::string& name, const std::string& queue) {
@@ -281,40 +295,62 @@ class Timeline {
     if (group.copy != nullptr && (place == nullptr || !gets_original_again(name, *place))) {
       copy = group.copy;
       if (protocol::is_dlq_topic(copy->destination))
-        return State{"dead-lettered", "in " + copy->destination};
+        return State{MessageState::kDeadLettered, "in " + copy->destination};
       if (copy->kind != Kind::kQueued) {
         is_settled_ = false;
         if (!copy->is_pending)
-          return State{"unknown", "it no longer waits, and no later copy was found"};
-        return State{"retrying",
+          return State{MessageState::kUnknown, "it no longer waits, and no later copy was found"};
+        return State{MessageState::kRetrying,
                      "retry in " + duration_text(copy->due_ms - context_.clock.wall_ms())};
       }
       place = &copy->places.front();
     }
     if (place == nullptr) return std::nullopt;
     if (auto state = explainer_.state_of(name, *place, copy->properties)) {
-      is_settled_ = is_settled_ && state->state == "filtered out";
+      is_settled_ = is_settled_ && state->state == MessageState::kFilteredOut;
       return state;
     }
-    const auto mismatch = explainer_.mismatch(name, place->queue, copy->properties);
-    const auto last = group.last_row.find(copy->position);
+    return passed_state(name, *copy, *place);
+  }
+
+  // Returns nullopt if the message's outcome does not depend on who has read it.
+  static std::optional<Handling> handling_of(const GroupProgress& group, const MessageCopy& copy) {
+    using enum Handling::Step;
+    const auto last = group.last_row.find(copy.position);
+    if (last == group.last_row.end()) return Handling{kUnrecorded, copy.store_ms};
+    if (last->second == HistoryKind::kSkipped) return Handling{kSkipped, group.read_ms};
+    if (last->second == HistoryKind::kCommitted || last->second == HistoryKind::kDelivered)
+      return Handling{kDelivered, group.read_ms, group.client};
+    return std::nullopt;
+  }
+
+  // The state of a copy that the group's offset has passed.
+  State passed_state(const std::string& name, const MessageCopy& copy, const QueuePlace& place) {
+    const GroupProgress& group = groups_[name];
+    if (const auto handling = handling_of(group, copy)) {
+      if (auto state = explainer_.conflict(name, place.queue, copy.properties, *handling))
+        return *std::move(state);
+    }
+    const auto mismatch = explainer_.mismatch(name, place.queue, copy.properties);
+    const auto last = group.last_row.find(copy.position);
     if (last == group.last_row.end()) {
-      if (mismatch) return State{"filtered out", *mismatch};
+      if (mismatch) return State{MessageState::kFilteredOut, *mismatch};
       is_settled_ = false;
-      return State{"passed", "the group's offset is past it; no delivery is recorded"};
+      return State{MessageState::kPassed, "the group's offset is past it; no delivery is recorded"};
     }
     switch (last->second) {
       case HistoryKind::kSkipped:
-        return State{"filtered out", mismatch.value_or("by an earlier filter")};
+        return State{MessageState::kFilteredOut, mismatch.value_or("by an earlier filter")};
       case HistoryKind::kReset:
-        return State{"skipped", "the group's offset was reset"};
+        return State{MessageState::kSkipped, "the group's offset was reset"};
       case HistoryKind::kAcknowledged:
-        return State{"acknowledged", {}};
+        return State{MessageState::kAcknowledged, {}};
       case HistoryKind::kCommitted:
-        return State{"committed", {}};
+        return State{MessageState::kCommitted, {}};
       default:
         is_settled_ = false;
-        return State{"passed", "the group's offset is past it; no outcome is recorded"};
+        return State{MessageState::kPassed,
+                     "the group's offset is past it; no outcome is recorded"};
     }
   }
 

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/doctor/producer_rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "cli/common/text.h"
+
+namespace gantry::cli {
+namespace {
+
+// A producer may rightly respond to the first check that it does not know the outcome yet.
+constexpr std::int32_t kFruitlessChecksMin = 2;
+
+// Maps a topic and a producer group to their transactions.
+using TransactionsByProducer =
+    std::map<std::pair<std::string, std::string>, std::vector<const Transaction*>>;
+
+void check_open(const std::vector<TransactionFacts>& sets, std::int64_t patience_ms,
+                std::vector<Finding>& out) {
+  const auto is_overdue = [&](const Transaction& one) {
+    return one.checks >= kFruitlessChecksMin || one.age_ms >= patience_ms;
+  };
+  TransactionsByProducer overdue;
+  for (const TransactionFacts& set : sets) {
+    for (const Transaction& one : set.oldest_open) {
+      if (is_overdue(one)) overdue[{one.topic, one.producer_group}].push_back(&one);
+    }
+    if (set.open > std::ssize(set.oldest_open) && !set.oldest_open.empty() &&
+        is_overdue(set.oldest_open.back())) {
+      out.push_back(
+          limit_reached({Subject::kBrokerSet, set.broker_set},
+                        fmt::format("Only the oldest {} of {} open transactions were examined.",
+                                    set.oldest_open.size(), format_count(set.open))));
+    }
+  }
+  for (const auto& [producer, all] : overdue) {
+    const auto& [topic, group] = producer;
+    out.push_back({Severity::kWarning,
+                   "open-transactions",
+                   {Subject::kTopic, topic},
+                   fmt::format("Producer group {} leaves transactions open, so no consumer gets "
+                               "their messages. Open: {}. The oldest has waited for {}.",
+                               group, all.size(),
+                               format_age(std::ranges::max(all, {}, &Transaction::age_ms)->age_ms)),
+                   "Check that its producers are online and respond to transaction checks: gantry "
+                   "transaction list --topic " +
+                       topic});
+  }
+}
+
+void check_discarded(const std::vector<TransactionFacts>& sets, std::vector<Finding>& out) {
+  TransactionsByProducer discarded;
+  for (const TransactionFacts& set : sets) {
+    for (const Transaction& one : set.newest_discarded)
+      discarded[{one.topic, one.producer_group}].push_back(&one);
+    if (set.discarded > std::ssize(set.newest_discarded)) {
+      out.push_back(limit_reached(
+          {Subject::kBrokerSet, set.broker_set},
+          fmt::format("Only the newest {} of {} discarded transactions were examined.",
+                      set.newest_discarded.size(), format_count(set.discarded))));
+    }
+  }
+  for (const auto& [producer, all] : discarded) {
+    const auto& [topic, group] = producer;
+    out.push_back({Severity::kWarning,
+                   "discarded-transactions",
+                   {Subject::kTopic, topic},
+                   fmt::format("Transactions of producer group {} had no outcome and were "
+                               "discarded, so no consumer gets their messages. Discarded: {}.",
+                               group, all.size()),
+                   "Fix the producer's transaction check. See the newest: gantry message trace " +
+                       std::ranges::min(all, {}, &Transaction::age_ms)->id});
+  }
+}
+
+}  // namespace
+
+void check_transactions(const std::vector<TransactionFacts>& sets, std::int64_t patience_ms,
+                        std::vector<Finding>& out) {
+  check_open(sets, patience_ms, out);
+  check_discarded(sets, out);
+}
+
+void check_quotas(const std::vector<BrokerFacts>& brokers, std::vector<Finding>& out) {
+  using protocol::QuotaKind;
+  using protocol::QuotaLimit;
+  // Several brokers can report the same limit.
+  std::map<std::tuple<QuotaKind, std::string, QuotaLimit>, const protocol::ReachedLimit*> limits;
+  for (const BrokerFacts& broker : brokers) {
+    for (const protocol::ReachedLimit& one : broker.reached_limits) {
+      const protocol::ReachedLimit*& known = limits[{one.kind, one.name, one.limit}];
+      if (known == nullptr || one.rejects) known = &one;
+    }
+  }
+  for (const auto& [key, one] : limits) {
+    const Subject::Kind kind = one->kind == QuotaKind::kUser    ? Subject::kUser
+                               : one->kind == QuotaKind::kTopic ? Subject::kTopic
+                                                                : Subject::kGroup;
+    const bool limits_sends =
+        one->limit == QuotaLimit::kSendRate || one->limit == QuotaLimit::kSendBytes;
+    out.push_back(
+        {Severity::kWarning,
+         "quota-reached",
+         {kind, one->name},
+         fmt::format("The quota of {} {} {}: {}={}.", Subject{kind, one->quota_name}.text(),
+                     one->rejects ? "rejects" : "delays", limits_sends ? "sends" : "requests",
+                     protocol::kQuotaLimits[std::to_underlying(one->limit)].name, one->value),
+         "Reduce the load, or raise the limit that gantry quota list shows."});
+  }
+}
+
+}  // namespace gantry::cli
