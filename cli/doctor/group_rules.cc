@@ -36,20 +36,22 @@ const protocol::LagReason* stuck_queue(const GroupFacts& group) {
 }
 
 void check_reasons(const GroupFacts& group, const Subject& subject, std::vector<Finding>& out) {
-  const std::string describe = "gantry group describe " + group.name;
   if (const auto* const found = first_reason(group, LagCause::kSubscriptionsDiffer)) {
     out.push_back(
         {Severity::kProblem, "subscriptions-differ", subject,
          fmt::format("Its members have different subscriptions to topic {}, so messages can be "
                      "lost or left waiting: {}.",
                      found->topic, found->detail),
-         "Give all members the same subscriptions, or finish the deployment: " + describe});
+         "Give all members the same subscriptions, or finish the deployment: gantry group "
+         "describe " +
+             group.name});
   }
   if (const auto* const found = first_reason(group, LagCause::kFailing)) {
-    out.push_back({Severity::kWarning, "failing-consumer", subject,
-                   fmt::format("Its consumers fail most messages of topic {}: {}.", found->topic,
-                               found->detail),
-                   "Look for the error in the consumers' logs: " + describe});
+    out.push_back(
+        {Severity::kWarning, "failing-consumer", subject,
+         fmt::format("Its consumers fail most messages of topic {}: {}.", found->topic,
+                     found->detail),
+         "Look for the error in the consumers' logs: gantry group describe " + group.name});
   }
   if (const auto* const found = stuck_queue(group)) {
     out.push_back(
@@ -59,7 +61,7 @@ void check_reasons(const GroupFacts& group, const Subject& subject, std::vector<
                            "fails or does not finish: {}.",
                            found->topic, found->detail)
              : fmt::format("A consumer is stuck on topic {}: {}.", found->topic, found->detail),
-         "Find the consumer and the message: " + describe});
+         "Find the consumer and the message: gantry group describe " + group.name});
   }
   const auto* const filter = first_reason(group, LagCause::kFilterMatchesNothing);
   if (filter != nullptr && !group.members.empty()) {
@@ -79,8 +81,9 @@ void check_backlog(const GroupFacts& group, const Subject& subject, std::int64_t
   if (!group.throttled_by.empty()) {
     return out.push_back(
         {Severity::kWarning, "throttled", subject,
-         fmt::format("The quota of {} limits the group.{}", group.throttled_by,
-                     group.lag > 0 ? ' ' + backlog : ""),
+         group.lag > 0
+             ? fmt::format("The quota of {} limits the group. {}", group.throttled_by, backlog)
+             : fmt::format("The quota of {} limits the group.", group.throttled_by),
          "More consumers will not help. Raise the limit that gantry quota list shows."});
   }
   if (group.lag == 0 || group.waiting_ms < patience_ms) return;

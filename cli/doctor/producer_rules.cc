@@ -77,6 +77,16 @@ void check_discarded(const std::vector<TransactionFacts>& sets, std::vector<Find
   }
 }
 
+std::string reached_text(const std::string& quota, const protocol::ReachedLimit& reached) {
+  using enum protocol::QuotaLimit;
+  const std::string_view limit = protocol::kQuotaLimits[std::to_underlying(reached.limit)].name;
+  if (reached.limit != kSendRate && reached.limit != kSendBytes)
+    return fmt::format("The quota of {} rejects requests: {}={}.", quota, limit, reached.value);
+  if (reached.rejects)
+    return fmt::format("The quota of {} rejects sends: {}={}.", quota, limit, reached.value);
+  return fmt::format("The quota of {} delays sends: {}={}.", quota, limit, reached.value);
+}
+
 }  // namespace
 
 void check_transactions(const std::vector<TransactionFacts>& sets, std::int64_t patience_ms,
@@ -100,16 +110,11 @@ void check_quotas(const std::vector<BrokerFacts>& brokers, std::vector<Finding>&
     const Subject::Kind kind = one->kind == QuotaKind::kUser    ? Subject::kUser
                                : one->kind == QuotaKind::kTopic ? Subject::kTopic
                                                                 : Subject::kGroup;
-    const bool limits_sends =
-        one->limit == QuotaLimit::kSendRate || one->limit == QuotaLimit::kSendBytes;
-    out.push_back(
-        {Severity::kWarning,
-         "quota-reached",
-         {kind, one->name},
-         fmt::format("The quota of {} {} {}: {}={}.", Subject{kind, one->quota_name}.text(),
-                     one->rejects ? "rejects" : "delays", limits_sends ? "sends" : "requests",
-                     protocol::kQuotaLimits[std::to_underlying(one->limit)].name, one->value),
-         "Reduce the load, or raise the limit that gantry quota list shows."});
+    out.push_back({Severity::kWarning,
+                   "quota-reached",
+                   {kind, one->name},
+                   reached_text(Subject{kind, one->quota_name}.text(), *one),
+                   "Reduce the load, or raise the limit that gantry quota list shows."});
   }
 }
 

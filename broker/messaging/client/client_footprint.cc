@@ -16,11 +16,11 @@ namespace {
 template <class Group>
 std::size_t growth_by_member(const Group* online, std::string_view group,
                              const ClientChannel& client) {
-  const std::size_t after = footprint(group, client);
+  const std::size_t after = footprint<Group>(group, client);
   if (online == nullptr) return after;
   const auto known = online->channels.find(client.id);
-  return memory::growth(known == online->channels.end() ? 0 : footprint(group, known->second),
-                        after);
+  return memory::growth(
+      known == online->channels.end() ? 0 : footprint<Group>(group, known->second), after);
 }
 
 std::size_t growth_by_subscriber(const ConsumerGroup* online, const ClientChannel& client,
@@ -33,11 +33,6 @@ std::size_t growth_by_subscriber(const ConsumerGroup* online, const ClientChanne
 }
 
 }  // namespace
-
-std::size_t footprint(std::string_view group, const ClientChannel& client) {
-  return 2 * memory::key_bytes(group) + sizeof(ConsumerGroup) + memory::kNodeBytes +
-         sizeof(client) + memory::text_bytes(client.client_id) + memory::text_bytes(client.address);
-}
 
 std::size_t footprint_of_id(std::string_view client_id) {
   return 3 * memory::key_bytes(client_id) + sizeof(ClientChannel);

@@ -6,12 +6,17 @@
 #include <string_view>
 
 #include "broker/messaging/client/client_manager.h"
+#include "memory/estimates.h"
 #include "protocol/heartbeat.h"
 
 namespace gantry::broker {
 
-// Returns the bytes that a client's membership in one group uses.
-std::size_t footprint(std::string_view group, const ClientChannel& client);
+// Returns the bytes that a client's membership in one ConsumerGroup or ProducerGroup uses.
+template <class Group>
+std::size_t footprint(std::string_view group, const ClientChannel& client) {
+  return 2 * memory::key_bytes(group) + sizeof(Group) + memory::kNodeBytes + sizeof(client) +
+         memory::text_bytes(client.client_id) + memory::text_bytes(client.address);
+}
 // Returns the bytes needed to look up a producer by client id. They stay in use after the producer
 // leaves its groups.
 std::size_t footprint_of_id(std::string_view client_id);

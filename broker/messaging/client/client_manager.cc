@@ -272,7 +272,7 @@ void ClientManager::take_producers(const Heartbeat& heartbeat) {
   if (heartbeat.data.producer_groups.empty()) return;
   const ClientChannel& channel = heartbeat.channel;
   for (const std::string& group : heartbeat.data.producer_groups) {
-    put_channel(group, producers_[group].channels, channel);
+    put_channel(group, producers_[group], channel);
     producer_groups_of_[channel.id].insert(group);
   }
   forget_client_id(channel.id);  // the connection may have used another client id before
@@ -292,14 +292,14 @@ void ClientManager::forget_client_id(SessionId session) {
   client_id_of_.erase(it);
 }
 
-void ClientManager::put_channel(std::string_view group, Channels& channels,
-                                const ClientChannel& channel) {
-  const auto [known, added] = channels.try_emplace(channel.id);
-  if (!added) bytes_ -= footprint(group, known->second);
+template <class Group>
+void ClientManager::put_channel(std::string_view name, Group& group, const ClientChannel& channel) {
+  const auto [known, added] = group.channels.try_emplace(channel.id);
+  if (!added) bytes_ -= footprint<Group>(name, known->second);
   const ClientChannel before = std::exchange(known->second, channel);
   known->second.topics_hash = before.topics_hash;
   known->second.subscriptions_key = before.subscriptions_key;
-  bytes_ += footprint(group, channel);
+  bytes_ += footprint<Group>(name, channel);
 }
 
 template <class Gone>
@@ -349,7 +349,7 @@ bool ClientManager::register_consumer(const ClientChannel& channel,
   group.consume_from_where = data.consume_from_where;
   group.fingerprint = heartbeat.heartbeat_fingerprint;
   const bool new_channel = !group.channels.contains(channel.id);
-  put_channel(data.group_name, group.channels, channel);
+  put_channel(data.group_name, group, channel);
   consumer_groups_of_[channel.id].insert(data.group_name);
   if (new_channel) {
     kLog.info("consumer joined group={} client={} address={} language={}", data.group_name,
@@ -438,7 +438,7 @@ void ClientManager::remove_producer(const std::string& name, SessionId session) 
   const auto it = producers_.find(name);
   if (it == producers_.end()) return;
   if (const auto channel = it->second.channels.extract(session)) {
-    bytes_ -= footprint(name, channel.mapped());
+    bytes_ -= footprint<ProducerGroup>(name, channel.mapped());
   }
   if (it->second.channels.empty()) producers_.erase(it);
 }
@@ -450,7 +450,7 @@ void ClientManager::remove_consumer(const std::string& name, SessionId session) 
   if (channel == it->second.channels.end()) return;
   kLog.info("consumer left group={} client={}", name, channel->second.client_id);
   MemberSubscriptions& members = it->second.member_subscriptions;
-  bytes_ -= footprint(name, channel->second) + members.bytes();
+  bytes_ -= footprint<ConsumerGroup>(name, channel->second) + members.bytes();
   members.leave(channel->second.subscriptions_key, channel->second.client_id,
                 context_.clock.wall_ms());
   it->second.channels.erase(channel);

@@ -150,7 +150,8 @@ class ClientManager final : private LifecycleListener {
   bool update_subscriptions(ConsumerGroup& group, const protocol::ConsumerData& data,
                             const ClientChannel& channel);
   using Channels = std::map<SessionId, ClientChannel>;
-  void put_channel(std::string_view group, Channels& channels, const ClientChannel& channel);
+  template <class Group>
+  void put_channel(std::string_view name, Group& group, const ClientChannel& channel);
   template <class Gone>
   bool erase_subscriptions(ConsumerGroup& group, Gone&& gone);
   void forget_client_id(SessionId session);

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "broker/messaging/queue/lite_rules.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "protocol/queue_names.h"
@@ -18,7 +20,13 @@ std::set<std::string> GroupExplainer::groups_of(const std::string& queue) const 
   std::set<std::string> groups;
   for (std::string& group : context_.storage.offsets().groups_of(queue))
     groups.insert(std::move(group));
-  for (std::string& group : clients_.groups_subscribing(queue)) groups.insert(std::move(group));
+  for (const auto& [group, online] : clients_.all_consumers()) {
+    // The merged subscriptions have only the topics of the latest heartbeat.
+    const auto reads = [&](const auto& variant) { return variant.second.filters.contains(queue); };
+    if (online.subscription(queue) != nullptr ||
+        std::ranges::any_of(online.member_subscriptions.variants(), reads))
+      groups.insert(group);
+  }
   for (const auto& [group, known] : state.subscriptions().all()) {
     if (known.find(queue) != nullptr) groups.insert(group);
   }

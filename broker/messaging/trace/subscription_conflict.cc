@@ -43,8 +43,8 @@ std::string factions_text(std::span<const Faction> factions) {
   for (const Faction& faction : factions.first(std::min(factions.size(), kShownMax))) {
     std::string who = excerpt(*faction.client_ids.begin());
     if (faction.client_ids.size() > 1)
-      who += fmt::format(" and {} more", faction.client_ids.size() - 1);
-    parts.push_back(faction.filter == nullptr ? who + " does not subscribe"
+      who = fmt::format("{} and {} more", who, faction.client_ids.size() - 1);
+    parts.push_back(faction.filter == nullptr ? fmt::format("{} does not subscribe", who)
                                               : fmt::format("{} subscribes to '{}'", who,
                                                             excerpt(faction.filter->expression)));
   }
