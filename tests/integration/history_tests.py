@@ -186,7 +186,8 @@ def retries(context):
         assert client.events("good", "g") == ["delivered", "committed"]
         assert client.events("bad", "p") == ["delivered", "timed out", "delivered", "postponed", "delivered", "acknowledged"]
         assert client.states("bad") == {"g": "dead-lettered", "p": "acknowledged"}
-        attempts = [(one["client"], one["attempt"]) for one in client.trace("bad")["events"] if one["attempt"]]
+        by_group = sorted(client.trace("bad")["events"], key=lambda one: one["group"])  # two groups can share a millisecond
+        attempts = [(one["client"], one["attempt"]) for one in by_group if one["attempt"]]
         assert attempts == [("g@1", 1), ("g@1", 2), ("", 1), ("", 2), ("", 3)]
         broker.stop()
         broker.start()

@@ -34,6 +34,7 @@ HEAVY = (
     "limits.many-connections-ask-for-lists", "limits.pulls-that-wait", "limits.defaults-serve-5000-topics",
     "placement-clients.*", "placement-scale.*", "autoscaling-scale.*",
     "spring.*", "standby-clients.*", "history-clients.*", "cli.daily-commands-on-rocketmq-4",
+    "diagnosis-clients.*", "diagnosis-scale.*",
     "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",
 )
 # The tests of the rules in docs/architecture.md are quick, whatever else matches them.
@@ -63,6 +64,7 @@ SLOW = ("trends.*", "standby.*", "standby-commands.*", "standby-operator.*", "ti
         "placement.the-last-*", "autoscaling.consumers-*", "autoscaling.goes-*",
         "step-down.*", "departed.lite-*", "departed.pulls-*", "departed.grpc-receives-through-a-follower",
         "frames.the-largest-*", "frames.many-*", "forks.consumers-that-commit-*",
+        "diagnosis.an-ordered-*",
         "lag.waiting-retries-have-*", "loads.only-the-leader-*",
         "name-conflict.*-a-lost-host", "name-conflict.*-a-failover")
 PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)

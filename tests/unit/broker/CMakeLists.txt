@@ -21,6 +21,9 @@ target_compile_definitions(broker_rig_test PRIVATE
 
 gantry_test(NAME broker_runs_test LABEL unit SRCS broker_rig.cc runs_test.cc DEPS broker_app net protocol)
 target_link_options(broker_runs_test PRIVATE LINKER:--wrap=_Znwm)
+gantry_test(NAME broker_diagnosis_test LABEL unit
+            SRCS broker_rig.cc diagnosis_rules_test.cc group_explainer_test.cc timeline_test.cc
+            DEPS broker_app net protocol)
 gantry_test(NAME broker_clock_test LABEL unit SRCS broker_rig.cc clock_set_test.cc store_time_test.cc
             DEPS broker_app net protocol runtime)
 gantry_test(NAME broker_group_test LABEL unit
