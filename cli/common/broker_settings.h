@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/ascii.h"
 #include "client/broker.h"
-#include "client/joining.h"
 #include "config/source.h"
 
 namespace gantry::cli {
@@ -32,7 +32,8 @@ struct BrokerSettings {
     return std::ranges::find(entries, key, &config::Entry::key) != entries.end();
   }
   bool is_gantry() const { return has("raftListenPort"); }
-  bool is_on(std::string_view key) const { return client::is_true(value(key)); }
+  // RocketMQ reports its settings for access control as the file spells them, such as TRUE.
+  bool is_on(std::string_view key) const { return is_true(value(key)); }
 
   std::vector<config::Entry> entries;
 };

@@ -80,9 +80,9 @@ class ArrivalSurvey {
         if (!at_target) return std::unexpected(at_target.error());
         for (const auto& [topic, id] : *at_source) {
           if (!is_read_at(target, topic) || at_target->contains({topic, id}) ||
-              migration_.ignores(Subject::kGroup, topic))
+              migration_.ignores(NameKind::kGroup, topic))
             continue;
-          absences[ignore_option(Subject::kGroup, topic)] = fmt::format(
+          absences[ignore_option(NameKind::kGroup, topic)] = fmt::format(
               "producers of {}: {} is not connected to {}{}", topic, id, target.name, kProxyAdvice);
         }
       }
@@ -184,8 +184,9 @@ Result<Absences> await_arrivals(Migration& migration, const client::Names& topic
         expected[key.second].topics_with_offsets.insert(key.first);
     }
   }
-  std::erase_if(expected,
-                [&](const auto& group) { return migration.ignores(Subject::kGroup, group.first); });
+  std::erase_if(expected, [&](const auto& group) {
+    return migration.ignores(NameKind::kGroup, group.first);
+  });
   const auto deadline = std::chrono::steady_clock::now() + patience;
   for (bool is_first = true;; is_first = false) {
     ArrivalSurvey survey(migration, topics);
@@ -194,7 +195,7 @@ Result<Absences> await_arrivals(Migration& migration, const client::Names& topic
       const auto absence = survey.check_group(group, known.topics_with_offsets, known.broadcasters);
       if (!absence) return std::unexpected(absence.error());
       if (!*absence) continue;
-      absences[ignore_option(Subject::kGroup, group)] =
+      absences[ignore_option(NameKind::kGroup, group)] =
           fmt::format("group {}: {}", group, absence->value_or(""));
       expected[group] = std::move(known);
     }
@@ -220,7 +221,7 @@ client::Names moved_topics(const Migration& migration) {
   client::Names moved;
   for (const MigrationSet& target : migration.targets) {
     for (const auto& [name, topic] : target.topics) {
-      if (is_writable(topic) && !is_held(topic) && !migration.ignores(Subject::kTopic, name))
+      if (is_writable(topic) && !is_held(topic) && !migration.ignores(NameKind::kTopic, name))
         moved.insert(name);
     }
   }
@@ -238,11 +239,11 @@ BroadcastGroups find_broadcast_groups(const Migration& migration) {
         found.online.insert(group);
     }
   }
-  if (migration.ignores(Subject::kKind, kStoppedKind)) return found;
+  if (migration.ignores(NameKind::kHolding, kStoppedKind)) return found;
   for (const MigrationSet& source : migration.sources) {
     for (const auto& [group, config] : source.groups.groups) {
       if (!active.contains(group) && config.consume_broadcast_enable &&
-          !migration.ignores(Subject::kGroup, group))
+          !migration.ignores(NameKind::kGroup, group))
         found.stopped.insert(group);
     }
   }

@@ -23,7 +23,7 @@ Result<void> check_target_settings(const Migration& migration) {
     for (const MigrationSet& source : migration.sources) {
       if (migration.options.is_back) break;  // the clients have used these targets before
       for (const auto& [key, value] : settings_to_match(source.settings, target.settings)) {
-        if (!migration.ignores(Subject::kSetting, key))
+        if (!migration.ignores(NameKind::kSetting, key))
           needed.insert(fmt::format("{}={}", key, value));
       }
     }
@@ -60,7 +60,7 @@ Result<void> check_topic_can_move(const Migration& migration, const protocol::To
   if (const auto valid = state::validate_topic_name(topic.topic_name); !valid) {
     return migration_refused(fmt::format("topic {}: {}; leave it with {}", topic.topic_name,
                                          valid.error().message,
-                                         ignore_option(Subject::kTopic, topic.topic_name)));
+                                         ignore_option(NameKind::kTopic, topic.topic_name)));
   }
   const auto route = (*migration.context.name_server())->route(topic.topic_name);
   if (!route && route.error().code != ErrorCode::kNotFound) return std::unexpected(route.error());
@@ -74,7 +74,7 @@ Result<void> check_topic_can_move(const Migration& migration, const protocol::To
   return migration_refused(
       fmt::format("topic {} cannot move while it is in use, because {}; "
                   "take over its store instead, or leave it with {}",
-                  topic.topic_name, reason, ignore_option(Subject::kTopic, topic.topic_name)));
+                  topic.topic_name, reason, ignore_option(NameKind::kTopic, topic.topic_name)));
 }
 
 // The configuration that the target should get, or nullopt if it needs no change.
@@ -83,7 +83,7 @@ std::optional<protocol::TopicConfig> planned_copy(const Migration& migration,
                                                   const MigrationSet& target,
                                                   const SlowTopics& slow) {
   const std::string& name = topic.topic_name;
-  if (migration.ignores(Subject::kTopic, name)) return std::nullopt;
+  if (migration.ignores(NameKind::kTopic, name)) return std::nullopt;
   const protocol::TopicConfig* const earlier = target.find_topic(name);
   // Going back restores the former layout, in which not every broker has every topic.
   const auto has_it = [&](const MigrationSet& set) { return set.topics.contains(name); };
@@ -110,9 +110,9 @@ Result<void> check_group_names(const Migration& migration) {
   for (const MigrationSet& source : migration.sources) {
     for (const auto& [name, group] : source.groups.groups) {
       const auto valid = state::validate_group_name(name);
-      if (valid || migration.ignores(Subject::kGroup, name)) continue;
+      if (valid || migration.ignores(NameKind::kGroup, name)) continue;
       reasons.insert(fmt::format("{} ({})", name, valid.error().message));
-      options.insert(ignore_option(Subject::kGroup, name));
+      options.insert(ignore_option(NameKind::kGroup, name));
     }
   }
   if (reasons.empty()) return {};

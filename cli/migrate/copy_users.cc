@@ -48,7 +48,7 @@ Result<MigratedUsers> read_users(const Migration& migration, const MigrationSet&
   const auto users = broker.users();
   if (!users) return std::unexpected(users.error());
   for (const protocol::UserInfo& listed : *users) {
-    if (migration.ignores(Subject::kUser, listed.username)) continue;
+    if (migration.ignores(NameKind::kUser, listed.username)) continue;
     auto user = broker.user(listed.username);
     if (!user) return std::unexpected(user.error());
     all["User:" + listed.username].info = *std::move(user);

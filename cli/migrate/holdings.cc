@@ -152,7 +152,7 @@ bool add_real_topics(client::Broker& broker, const protocol::MessageQueue& queue
 }
 
 std::string remedy_for_lag(const Holding& holding, std::string_view step) {
-  const std::string ignore = ignore_option(Subject::kGroup, holding.group);
+  const std::string ignore = ignore_option(NameKind::kGroup, holding.group);
   switch (holding.obstacle) {
     case Holding::Obstacle::kNone:
       break;
@@ -175,8 +175,8 @@ std::string remedy_for_lag(const Holding& holding, std::string_view step) {
 }  // namespace
 
 bool Holding::is_ignored(const IgnoredNames& ignored) const {
-  return ignored.has(Subject::kKind, kind_name()) || ignored.has(Subject::kGroup, group) ||
-         ignored.has(kind == Kind::kUncounted ? Subject::kSetting : Subject::kTopic, topic);
+  return ignored.has(NameKind::kHolding, kind_name()) || ignored.has(NameKind::kGroup, group) ||
+         ignored.has(kind == Kind::kUncounted ? NameKind::kSetting : NameKind::kTopic, topic);
 }
 
 std::string Holding::text() const {
@@ -186,7 +186,7 @@ std::string Holding::text() const {
 
 std::string Holding::remedy(bool is_back) const {
   const std::string_view step = is_back ? "`gantry migrate back`" : "`gantry migrate switch`";
-  const std::string ignore_topic = ignore_option(Subject::kTopic, topic);
+  const std::string ignore_topic = ignore_option(NameKind::kTopic, topic);
   switch (kind) {
     case Kind::kWritable:
       return fmt::format("run {}", step);
@@ -206,10 +206,10 @@ std::string Holding::remedy(bool is_back) const {
                          topic.substr(protocol::kDlqTopicPrefix.size()), count, ignore_topic);
     case Kind::kBroadcast:
       return fmt::format("check that the consumers of {} have caught up, then add {}", group,
-                         ignore_option(Subject::kKind, kind_name()));
+                         ignore_option(NameKind::kHolding, kind_name()));
     case Kind::kUncounted:
       return fmt::format("check yourself that {} holds no messages, then add {}", topic,
-                         ignore_option(Subject::kSetting, topic));
+                         ignore_option(NameKind::kSetting, topic));
     case Kind::kProxyClients:
       return "gRPC clients use the proxy inside this broker; give them the address of a proxy in "
              "cluster mode";

@@ -13,7 +13,7 @@ namespace {
 constexpr std::array<std::string_view, 5> kSubjectPrefixes{
     "kind:", "topic:", "group:", "user:", "setting:"};
 
-std::string_view prefix_of(Subject subject) {
+std::string_view prefix_of(NameKind subject) {
   return kSubjectPrefixes[std::to_underlying(subject)];
 }
 
@@ -21,7 +21,7 @@ std::string_view prefix_of(Subject subject) {
 std::vector<std::string> meanings_of(const std::string& value, const IgnoredNames::Exists& exists) {
   std::vector<std::string> meanings;
   for (std::size_t i = 0; i < kSubjectPrefixes.size(); ++i) {
-    const auto subject = static_cast<Subject>(i);
+    const auto subject = static_cast<NameKind>(i);
     const std::string name =
         value.substr(value.starts_with(prefix_of(subject)) ? prefix_of(subject).size() : 0);
     if (exists(subject, name)) meanings.push_back(ignore_option(subject, name));
@@ -31,11 +31,11 @@ std::vector<std::string> meanings_of(const std::string& value, const IgnoredName
 
 }  // namespace
 
-std::string ignore_option(Subject subject, std::string_view name) {
+std::string ignore_option(NameKind subject, std::string_view name) {
   return fmt::format("--ignore {}{}", prefix_of(subject), name);
 }
 
-bool IgnoredNames::has(Subject subject, std::string_view name) const {
+bool IgnoredNames::has(NameKind subject, std::string_view name) const {
   const std::string_view prefix = prefix_of(subject);
   return std::ranges::any_of(values, [&](std::string_view value) {
     return value == name || (value.starts_with(prefix) && value.substr(prefix.size()) == name);

@@ -13,12 +13,12 @@
 
 namespace gantry::cli {
 
-enum class Subject : std::uint8_t { kKind, kTopic, kGroup, kUser, kSetting };
+enum class NameKind : std::uint8_t { kHolding, kTopic, kGroup, kUser, kSetting };
 
 struct IgnoredNames {
-  bool has(Subject subject, std::string_view name) const;
+  bool has(NameKind subject, std::string_view name) const;
 
-  using Exists = std::function<bool(Subject, const std::string& name)>;
+  using Exists = std::function<bool(NameKind, const std::string& name)>;
   // Fails for a name without a subject that fits several.
   Result<void> check_unambiguous(const Exists& exists) const;
   std::vector<std::string> unknown(const Exists& exists) const;
@@ -27,6 +27,6 @@ struct IgnoredNames {
 };
 
 // "--ignore group:orders"
-std::string ignore_option(Subject subject, std::string_view name);
+std::string ignore_option(NameKind subject, std::string_view name);
 
 }  // namespace gantry::cli

@@ -80,22 +80,22 @@ Result<void> check_ignored_names(const Migration& migration, bool copies) {
   if (ignored.values.empty()) return {};
   const auto users = copies ? user_names(migration) : client::Names();
   if (!users) return std::unexpected(users.error());
-  const auto is_known = [&](const MigrationSet& set, Subject subject, const std::string& name) {
+  const auto is_known = [&](const MigrationSet& set, NameKind subject, const std::string& name) {
     switch (subject) {
-      case Subject::kKind:
+      case NameKind::kHolding:
         return name == kStoppedKind || std::ranges::count(Holding::kKindNames, name) > 0;
-      case Subject::kTopic:
+      case NameKind::kTopic:
         return set.topics.contains(name) || set.group_topics.contains(name);
-      case Subject::kGroup:
+      case NameKind::kGroup:
         return set.groups.groups.contains(name);
-      case Subject::kUser:
+      case NameKind::kUser:
         return users->contains(name);
-      case Subject::kSetting:
+      case NameKind::kSetting:
         return set.settings.has(name);
     }
     return false;
   };
-  const auto exists = [&](Subject subject, const std::string& name) {
+  const auto exists = [&](NameKind subject, const std::string& name) {
     const auto has_it = [&](const MigrationSet& set) { return is_known(set, subject, name); };
     return std::ranges::any_of(migration.sources, has_it) ||
            std::ranges::any_of(migration.targets, has_it);

@@ -49,7 +49,7 @@ struct Migration {
 
   client::Broker broker(const MigrationSet& set) const { return context.broker(set.leader); }
   std::vector<const client::SetTables*> source_tables() const;
-  bool ignores(Subject subject, std::string_view name) const {
+  bool ignores(NameKind subject, std::string_view name) const {
     return options.ignored.has(subject, name);
   }
   // Reads the offsets again.

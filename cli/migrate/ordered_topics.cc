@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "cli/migrate/steps.h"
 #include "protocol/consumer_running_info.h"
 
@@ -17,7 +18,7 @@ std::optional<bool> consumes_in_order(Migration& migration, const std::string& g
     for (const protocol::ClientConnection& member : online->second.connection_set) {
       auto report = migration.report_of(source, group, member.client_id);
       if (report && report->properties.contains("PROP_CONSUMEORDERLY"))
-        return client::is_true(report->properties["PROP_CONSUMEORDERLY"]);
+        return is_true(report->properties["PROP_CONSUMEORDERLY"]);
       if (++silent == kSilentMembersMax) return std::nullopt;
     }
   }
@@ -65,7 +66,7 @@ Result<TopicOrder> find_ordered_topics(Migration& migration) {
   for (const MigrationSet& source : migration.sources) {
     add_declared(source, found.ordered);
     for (const auto& [name, topic] : source.topics) {
-      if ((is_writable(topic) || is_held(topic)) && !migration.ignores(Subject::kTopic, name))
+      if ((is_writable(topic) || is_held(topic)) && !migration.ignores(NameKind::kTopic, name))
         moving.insert(name);
     }
     for (const auto& [group, members] : source.online) {

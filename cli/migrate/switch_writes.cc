@@ -272,8 +272,8 @@ Result<void> check_no_broadcast_is_stopped(const Migration& migration) {
   return migration_refused(fmt::format(
       "these groups have no consumers and no offsets: {}. If one broadcasts, it would miss the "
       "messages that arrive before it starts again. Start it, or add {}, or {} for all",
-      fmt::join(groups.stopped, ", "), ignore_option(Subject::kGroup, "NAME"),
-      ignore_option(Subject::kKind, kStoppedKind)));
+      fmt::join(groups.stopped, ", "), ignore_option(NameKind::kGroup, "NAME"),
+      ignore_option(NameKind::kHolding, kStoppedKind)));
 }
 
 // The topics that a source still takes sends for.
@@ -281,7 +281,7 @@ client::Names topics_to_move(const Migration& migration) {
   client::Names topics;
   for (const MigrationSet& source : migration.sources) {
     for (const auto& [name, topic] : source.topics) {
-      if (migration.ignores(Subject::kTopic, name)) continue;
+      if (migration.ignores(NameKind::kTopic, name)) continue;
       if (is_writable(topic)) topics.insert(name);
       if (!is_writable_nowhere(migration, name)) continue;
       migration.context.warn(

@@ -2,7 +2,6 @@
 #include "client/joining.h"
 
 #include <fmt/core.h>
-#include <strings.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +9,7 @@
 #include <optional>
 #include <sstream>
 
+#include "base/ascii.h"
 #include "protocol/access_bodies.h"
 #include "protocol/topic_placement.h"
 
@@ -67,10 +67,6 @@ Names rules_of(const std::vector<protocol::AclInfo>& acls, const std::string& us
 }
 
 }  // namespace
-
-bool is_true(std::string_view value) {
-  return value.size() == 4 && strncasecmp(value.data(), "true", value.size()) == 0;
-}
 
 Result<Settings> read_settings(Broker broker) {
   const auto text = broker.configuration();

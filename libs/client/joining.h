@@ -12,8 +12,6 @@
 namespace gantry::client {
 
 using Settings = std::map<std::string, std::string, std::less<>>;
-// As Java reads a flag. RocketMQ reports its settings for access control as the file spells them.
-bool is_true(std::string_view value);
 Result<Settings> read_settings(Broker broker);
 // The settings that `target` needs to serve the clients of `source`, and to keep strangers out.
 Settings missing_settings(const Settings& source, const Settings& target);

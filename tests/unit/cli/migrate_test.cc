@@ -18,15 +18,15 @@ using ::testing::Pair;
 
 TEST(MigrateIgnore, ANameWithItsSubjectMeansOnlyThat) {
   const IgnoredNames ignored{{"group:orders", "unread"}};
-  EXPECT_TRUE(ignored.has(Subject::kGroup, "orders"));
-  EXPECT_FALSE(ignored.has(Subject::kTopic, "orders"));
-  EXPECT_TRUE(ignored.has(Subject::kKind, "unread"));
-  EXPECT_FALSE(ignored.has(Subject::kGroup, ""));
+  EXPECT_TRUE(ignored.has(NameKind::kGroup, "orders"));
+  EXPECT_FALSE(ignored.has(NameKind::kTopic, "orders"));
+  EXPECT_TRUE(ignored.has(NameKind::kHolding, "unread"));
+  EXPECT_FALSE(ignored.has(NameKind::kGroup, ""));
 }
 
 TEST(MigrateIgnore, ANameOfTwoSubjectsIsRefused) {
-  const auto exists = [](Subject subject, const std::string& name) {
-    return name == "orders" && (subject == Subject::kTopic || subject == Subject::kGroup);
+  const auto exists = [](NameKind subject, const std::string& name) {
+    return name == "orders" && (subject == NameKind::kTopic || subject == NameKind::kGroup);
   };
   const auto bare = IgnoredNames{{"orders"}}.check_unambiguous(exists);
   ASSERT_FALSE(bare);
