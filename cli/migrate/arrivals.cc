@@ -104,7 +104,9 @@ class ArrivalSurvey {
       if (!read) return std::unexpected(read.error());
       known->second = *std::move(read);
     }
-    facts.backlog = client::count_unconsumed(target, facts.topic, group, known->second);
+    // Until the topic has moved, its messages on the target are from an earlier time.
+    if (is_writable(target.topics.at(facts.topic)))
+      facts.backlog = client::count_unconsumed(target, facts.topic, group, known->second);
     facts.has_consumed =
         facts.backlog < client::count_unconsumed(target, facts.topic, {}, known->second);
     if (!facts.is_online || !target.is_gantry) return {};
@@ -164,8 +166,7 @@ std::optional<std::string> absence_of(const GroupAtTarget& group) {
     return fmt::format("{} has stored no offset for {} on {} yet", group.without_offsets.front(),
                        group.topic, group.set);
   }
-  if (group.readers || group.broadcasts || group.has_consumed || group.backlog == 0)
-    return std::nullopt;
+  if (group.broadcasts || group.has_consumed || group.backlog == 0) return std::nullopt;
   return fmt::format("it has consumed none of the {} messages of {} on {}{}", group.backlog,
                      group.topic, group.set, group.is_online ? "" : ", and is offline");
 }

@@ -37,7 +37,7 @@ std::string ignore_option(NameKind subject, std::string_view name) {
 
 bool IgnoredNames::has(NameKind subject, std::string_view name) const {
   const std::string_view prefix = prefix_of(subject);
-  return std::ranges::any_of(values, [&](std::string_view value) {
+  return !name.empty() && std::ranges::any_of(values, [&](std::string_view value) {
     return value == name || (value.starts_with(prefix) && value.substr(prefix.size()) == name);
   });
 }

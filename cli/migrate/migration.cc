@@ -146,7 +146,7 @@ Result<void> Migration::settle(std::string_view purpose) const {
 Result<void> Migration::pause(std::chrono::milliseconds time) const {
   if (!sleep_until(context.env.stop, std::chrono::steady_clock::now() + time))
     return migration_refused("interrupted; run the same command again");
-  if (time < std::chrono::minutes(1)) return {};
+  if (time < std::chrono::seconds(10)) return {};
   // Servers close idle connections.
   for (const auto* side : {&sources, &targets}) {
     for (const MigrationSet& set : *side) {

@@ -60,11 +60,8 @@ Result<void> reopen_if_needed(const Migration& migration, MigrationSet& source) 
   return {};
 }
 
-// A topic of one source that may be closed soon.
-struct DrainingTopic {
-  std::optional<std::int64_t> stored;  // Holdings::stored at the last look
-};
-using DrainingTopics = std::map<std::string, DrainingTopic>;
+// The topics of one source that may be closed soon, with Holdings::stored at the last look.
+using DrainingTopics = std::map<std::string, std::optional<std::int64_t>>;
 
 // Closes the topics that are drained and have got no message since the last look.
 Result<void> close_still_topics(const Migration& migration, MigrationSet& source,
@@ -78,8 +75,8 @@ Result<void> close_still_topics(const Migration& migration, MigrationSet& source
     if (drain == Drain::kSlow) continue;
     Holdings now;
     GANTRY_TRY(add_backlog(migration, source, topic, now));
-    if (drain == Drain::kSoon || earlier.stored != now.stored) {
-      draining[topic].stored = now.stored;
+    if (drain == Drain::kSoon || earlier != now.stored) {
+      draining[topic] = now.stored;
       continue;
     }
     GANTRY_TRY(set_permission(migration.broker(source), source.topics.at(topic), 0));
@@ -146,7 +143,8 @@ bool has_topic_to_close(const Migration& migration, const MigrationSet& source,
   });
 }
 
-Result<void> close_drained_topics(Migration& migration, bool has_just_switched) {
+Result<void> close_drained_topics(Migration& migration,
+                                  std::chrono::steady_clock::time_point switched) {
   constexpr int kLooks = 5;
   std::map<MigrationSet*, DrainingTopics> draining;
   for (MigrationSet& source : migration.sources) {
@@ -154,8 +152,11 @@ Result<void> close_drained_topics(Migration& migration, bool has_just_switched) 
     GANTRY_TRY(reopen_if_needed(migration, source));
     for (const std::string& topic : open_shared_topics(migration, source)) draining[&source][topic];
   }
-  if (!draining.empty() && has_just_switched)
-    GANTRY_TRY(migration.settle("for producers to leave the old queues"));
+  const auto left = switched + migration.options.settle - std::chrono::steady_clock::now();
+  if (!draining.empty() && left.count() > 0) {
+    migration.say("Waiting for producers to leave the old queues, to close the drained topics.");
+    GANTRY_TRY(migration.pause(std::chrono::ceil<std::chrono::milliseconds>(left)));
+  }
   for (int look = 0; look < kLooks && !draining.empty(); ++look) {
     if (look > 0) GANTRY_TRY(migration.pause(migration.options.settle / (kLooks - 1)));
     for (auto& [source, topics] : draining)

@@ -5,6 +5,7 @@
 // new queues that every block has some.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -28,7 +29,9 @@ Result<SlowTopics> find_slow_topics(const Migration& migration);
 // Whether close_drained_topics() would close one on this source.
 bool has_topic_to_close(const Migration& migration, const MigrationSet& source,
                         const Holdings& holdings);
-// Also makes a closed topic readable again if messages have arrived there.
-Result<void> close_drained_topics(Migration& migration, bool has_just_switched);
+// Also makes a closed topic readable again if messages have arrived there. `switched` is when the
+// last topic became read-only.
+Result<void> close_drained_topics(Migration& migration,
+                                  std::chrono::steady_clock::time_point switched);
 
 }  // namespace gantry::cli

@@ -301,8 +301,7 @@ Result<void> switch_writes(Migration& migration) {
   GANTRY_TRY(check_order_is_decided(migration, *order));
   const OrderedTopics kept = migration.options.keeps_order ? order->ordered : OrderedTopics();
   client::Names moving = topics_to_move(migration);
-  const bool moves_any = !moving.empty();
-  if (moves_any) GANTRY_TRY(check_no_broadcast_is_stopped(migration));
+  if (!moving.empty()) GANTRY_TRY(check_no_broadcast_is_stopped(migration));
   GANTRY_TRY(check_groups_consume(migration, kept));
 
   GANTRY_TRY(copy_metadata(migration));
@@ -310,13 +309,15 @@ Result<void> switch_writes(Migration& migration) {
     if (target.is_retired()) GANTRY_TRY(migration.set_retired(target, false));
   }
   // A client refreshes its routes, and only then sends a heartbeat to the new brokers.
-  if (moves_any) GANTRY_TRY(require_arrivals(migration, moving, 2 * migration.options.settle));
+  if (!moving.empty())
+    GANTRY_TRY(require_arrivals(migration, moving, 2 * migration.options.settle));
   for (const auto& [topic, evidence] : order->ordered) moving.insert(topic);
   for (const std::string& topic : moving) {
     if (!kept.contains(topic)) GANTRY_TRY(move_at_once(migration, topic));
   }
+  const auto switched = std::chrono::steady_clock::now();
   GANTRY_TRY(move_in_order(migration, kept));
-  return close_drained_topics(migration, moves_any && kept.empty());
+  return close_drained_topics(migration, switched);
 }
 
 }  // namespace gantry::cli

@@ -52,6 +52,9 @@ def arrivals(context):
     assert "billing@1 is not connected" in said and "group orders: it has consumed none of the 1 messages" in said, said
     assert "ambiguous" in refusal(old, "finish", "--ignore=orders")
     billing.join(new.connect()).pull(0, 1)
+    assert "group billing: it has consumed none" in refusal(old, "finish", "--ignore=group:orders")
+    commit(billing.connection, "billing", "orders", 1)
+    until("the commit", lambda: len(old.status()["notArrived"]) == 1)
     old.tool("migrate", "finish", "--settle=1s", "--ignore=group:orders")
 
 

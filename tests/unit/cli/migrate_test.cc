@@ -21,7 +21,7 @@ TEST(MigrateIgnore, ANameWithItsSubjectMeansOnlyThat) {
   EXPECT_TRUE(ignored.has(NameKind::kGroup, "orders"));
   EXPECT_FALSE(ignored.has(NameKind::kTopic, "orders"));
   EXPECT_TRUE(ignored.has(NameKind::kHolding, "unread"));
-  EXPECT_FALSE(ignored.has(NameKind::kGroup, ""));
+  EXPECT_FALSE(IgnoredNames{{"group:"}}.has(NameKind::kGroup, "")) << "an empty shell variable";
 }
 
 TEST(MigrateIgnore, ANameOfTwoSubjectsIsRefused) {
@@ -39,8 +39,9 @@ TEST(MigrateIgnore, ANameOfTwoSubjectsIsRefused) {
 TEST(MigrateArrival, EveryMemberIsConnectedAndEveryQueueIsRead) {
   GroupAtTarget group{.set = "new", .topic = "T", .is_online = true, .members = 2};
   group.readers = {1, 1};
-  group.backlog = 5;
   EXPECT_EQ(absence_of(group), std::nullopt);
+  group.backlog = 5;
+  EXPECT_THAT(absence_of(group), Optional(HasSubstr("none of the 5"))) << "its pulls may fail";
   group.readers = {2, 0};
   EXPECT_THAT(absence_of(group), Optional(HasSubstr("no consumer reads 1 of the 2 queues")));
   group.unconnected = {"10.0.0.1@7"};
