@@ -18,7 +18,8 @@ PAGE = Path(__file__).resolve().parents[3] / "docs/protocol/mqadmin.md"
 
 
 def mqadmin(words, status=0):
-    done = subprocess.run([BINARIES / "gantry-compat", "mqadmin", *words.split()], capture_output=True, text=True, timeout=60)
+    command = [BINARIES / "gantry-compat", "mqadmin", *words.split()]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60)
     assert done.returncode == status, done
     return done.stderr if status else done.stdout
 
@@ -65,8 +66,8 @@ def lone_name_server(context):
 @test("mqadmin.a-server-that-is-down-fails-the-check")
 def server_down(_):
     address = f"127.0.0.1:{free_port()}"
-    for words in ("clusterList", "topicList", "topicRoute -t t", "topicStatus -t t", "getNamesrvConfig", "consumerProgress", "statsAll",
-                  f"brokerStatus -b {address}", f"getBrokerConfig -b {address}"):
+    for words in ("clusterList", "topicList", "topicRoute -t t", "topicStatus -t t", "getNamesrvConfig", "consumerProgress",
+                  "statsAll", f"brokerStatus -b {address}", f"getBrokerConfig -b {address}"):
         assert address in mqadmin(f"{words} -n {address}", 4)
 
 
@@ -76,7 +77,8 @@ def searched_output(context):
     assert {"orders", "TBW102"} <= set(shop.admin("topicList").splitlines())
     assert ["DefaultCluster", "orders", "billing"] in rows(shop.admin("topicList -c DefaultCluster"))
     route = shop.admin("topicroute -t orders")
-    assert '"brokerName":"broker-a"' in route and '"readQueueNums":1,' in route and f'0:"{shop.broker.address}"' in route, route
+    assert '"brokerName":"broker-a"' in route and '"readQueueNums":1,' in route, route
+    assert f'0:"{shop.broker.address}"' in route, route
     assert rows(shop.admin("topicStatus -t orders"))[1][:4] == ["broker-a", "0", "0", "3"]
     assert shop.admin("topicClusterList -t orders") == "DefaultCluster\n"
     assert rows(shop.admin("statsAll -t orders"))[1][:3] == ["orders", "billing", "2"]
@@ -114,8 +116,8 @@ def unreachable_broker(context):
 @test("mqadmin.agrees-with-apache")
 def agrees_with_apache(context):
     shop = Shop(context)
-    java = ["java", "-XX:TieredStopAtLevel=1", f"-Duser.home={context.work}", "-Drocketmq.home.dir=.", "-cp", install.jars("java5"),
-            "org.apache.rocketmq.tools.command.MQAdminStartup"]
+    java = ["java", "-XX:TieredStopAtLevel=1", f"-Duser.home={context.work}", "-Drocketmq.home.dir=.",
+            "-cp", install.jars("java5"), "org.apache.rocketmq.tools.command.MQAdminStartup"]
 
     def lines(text, words):
         """Rates change between the two calls, Java's hash tables have no order, and two fields are Java objects."""
@@ -128,13 +130,17 @@ def agrees_with_apache(context):
         return found if words.startswith(("topicRoute", "topicStatus", "clusterList")) else sorted(found)
 
     with shop.consumer():
-        for words in ("clusterList", "clusterList -m", "topicList", "topicList -c", "topicRoute -t orders", "topicRoute -t orders -l",
-                      "topicStatus -t orders", "topicClusterList -t orders", "statsAll -t orders", "brokerStatus -c DefaultCluster",
-                      f"brokerStatus -b {shop.broker.address}", "getBrokerConfig -c DefaultCluster", "getNamesrvConfig",
-                      "consumerProgress", "consumerProgress -g billing", "consumerConnection -g billing", "getConsumerConfig -g billing"):
-            apache = subprocess.run([*java, *words.split(), "-n", shop.names.address], capture_output=True, text=True, timeout=120)
+        for words in (
+            "clusterList", "clusterList -m", "topicList", "topicList -c", "topicRoute -t orders", "topicRoute -t orders -l",
+            "topicStatus -t orders", "topicClusterList -t orders", "statsAll -t orders", "brokerStatus -c DefaultCluster",
+            f"brokerStatus -b {shop.broker.address}", "getBrokerConfig -c DefaultCluster", "getNamesrvConfig",
+            "consumerProgress", "consumerProgress -g billing", "consumerConnection -g billing", "getConsumerConfig -g billing",
+        ):
+            command = [*java, *words.split(), "-n", shop.names.address]
+            apache = subprocess.run(command, capture_output=True, text=True, timeout=120)
             ours, theirs = lines(shop.admin(words), words), lines(apache.stdout, words)
-            assert ours and ours == theirs, (words, [row for row in ours + theirs if (row in ours) != (row in theirs)][:6], apache.stderr)
+            different = [row for row in ours + theirs if (row in ours) != (row in theirs)]
+            assert ours and ours == theirs, (words, different[:6], apache.stderr)
 
 
 @test("mqadmin.the-page-names-commands-of-gantry")
