@@ -22,12 +22,18 @@ async function placeOf(letter) {
   throw new Error(t`Message ${letter.id} is no longer in ${topic}.`);
 }
 
-// Without `letters`, it resends all.
-async function resend(group, letters = []) {
+function resentNotice(group, { sent }) {
+  return t`Messages resent to ${group}: ${count(sent.length)}. The originals stay in the dead-letter topic.`;
+}
+
+const resendAll = async group => resentNotice(group, await tell('resend_to_group', { group }));
+
+async function resendOnly(group, letters) {
+  // The server resends all if a request names none.
+  if (letters.length === 0) throw new Error(t`Select at least one message.`);
   const letter = [];
   for (const one of letters) letter.push(await placeOf(one));
-  const { sent } = await tell('resend_to_group', { group, letter });
-  return t`Messages resent to ${group}: ${count(sent.length)}. The originals stay in the dead-letter topic.`;
+  return resentNotice(group, await tell('resend_to_group', { group, letter }));
 }
 
 // The part of a message's view that resends it, if it is a dead-letter message.
@@ -39,7 +45,7 @@ export function resender(letter) {
   async function onclick({ target }) {
     target.disabled = true;
     try {
-      status.replaceChildren(await resend(group, [letter]));
+      status.replaceChildren(await resendOnly(group, [letter]));
     } catch (error) {
       status.replaceChildren(problem(error.message));
       target.disabled = false;
@@ -66,14 +72,13 @@ export class LetterSelection {
     for (const box of document.querySelectorAll('td input')) box.checked = this.chosen.has(box.value);
   }
 
-  confirm(intro, letters) {
-    if (letters?.length === 0) throw new Error(t`Select at least one message.`);
+  confirm(intro, resend) {
     openForm({
       title: t`Resend to ${this.group}?`,
       intro: [intro, t`No other group will receive them.`].join(' '),
       submit: t`Resend`,
       run: async () => {
-        const notice = await resend(this.group, letters);
+        const notice = await resend();
         this.choose([]);
         return { notice };
       },
@@ -83,10 +88,16 @@ export class LetterSelection {
   buttons(letters) {
     return [
       button(t`Select listed`, () => this.choose(letters.every(letter => this.chosen.has(letter.offsetId)) ? [] : letters)),
-      action(t`Resend selected`, () => this.confirm(t`Selected messages: ${count(this.chosen.size)}.`, [...this.chosen.values()])),
+      action(t`Resend selected`, () => {
+        const chosen = [...this.chosen.values()];
+        if (chosen.length === 0) throw new Error(t`Select at least one message.`);
+        this.confirm(t`Selected messages: ${count(chosen.length)}.`,
+          () => resendOnly(this.group, chosen));
+      }),
       action(t`Resend all`, async () => {
         const { total } = await ask('letters', { group: this.group });
-        this.confirm(t`Dead-letter messages, including any that were resent before: ${count(total)}.`);
+        this.confirm(t`Dead-letter messages, including any that were resent before: ${count(total)}.`,
+          () => resendAll(this.group));
       }),
     ];
   }
