@@ -35,7 +35,7 @@ def topics(context):
     browser.sees("To log in, open the address")
     browser.open(where["console"])
     browser.sees("Logged in")
-    browser.click("Topics")
+    browser.click("Topics and messages")
     browser.click("Create topic")
     browser.submit("Create", r"GTY-\d+", topic="not a name", queues=2, type="FIFO", attribute="queue.type=SimpleCQ")
     browser.screenshot("create-topic")
@@ -90,7 +90,7 @@ def broker_sets(context):
     for topic, created_on, edited_on, expected in (("one", "broker-b", "", {"broker-b": 9}),
                                                    ("two", "", "broker-b", {"broker-a": 8, "broker-b": 9}),
                                                    ("three", "", "", {"broker-a": 9, "broker-b": 9})):
-        browser.click("Topics")
+        browser.click("Topics and messages")
         browser.click("Create topic")
         browser.submit("Create", f"Created topic {topic}", topic=topic, broker=created_on)
         browser.click("Edit topic")
@@ -112,7 +112,7 @@ def groups(context):
     gantry(where["namesrv"], "topic", "create", "orders", "--queues", 3)
     gantry(where["namesrv"], "produce", "orders", "x", "--repeat", 30)
     browser = ConsoleBrowser(context, where["console"])
-    browser.click("Consumer groups")
+    browser.click("Clients")
     browser.click("Create group")
     browser.submit("Create", "Created consumer group billing.*redeliveries: 3", group="billing", retries=3)
     browser.click("Edit group")
@@ -129,8 +129,6 @@ def groups(context):
     browser.submit("Preview", r"to redeliver: 30\. Messages to skip: 0.*broker-a:2\s+10\s+0\s+-10", to="earliest")
     browser.screen(1180, 600, "light")
     browser.screenshot("reset-offsets", in_docs=True)
-    browser.search("Preview", f":1{ENTER}")
-    assert browser.column("Preview") == ["broker-a:1"]
     browser.click("Cancel")
     assert offsets() == [10, 10, 10], "a preview changes nothing"
     browser.submit("Preview", r"to redeliver: 6\.", to="offset", offset=4, queue="broker-a:1")
@@ -140,6 +138,15 @@ def groups(context):
     browser.submit("Preview", r"to redeliver: 24\.", to="time", time="2020-01-01T00:00")
     browser.submit("Reset offsets", r"on orders\. Messages to redeliver: 24\..*Consumer lag\s+30")
     assert offsets() == [0, 0, 0]
+
+    gantry(where["namesrv"], "topic", "create", "wide", "--queues", 12)
+    browser.click("Reset offsets")
+    browser.submit("Preview", "without an offset so far: 12", topic="wide", to="latest")
+    browser.search("Preview", f":11{ENTER}")
+    assert browser.column("Preview") == ["broker-a:11"], "Enter must not confirm the reset"
+    browser.click("Cancel")
+    browser.click("Cancel")
+    assert list(printed(where, "group", "describe", "billing")["lagByTopic"]) == ["orders"]
 
     browser.click("Delete group")
     browser.submit("Delete", "Deleted consumer group billing.*No consumer groups yet", confirm="billing")
@@ -160,7 +167,7 @@ def users(context):
     browser.sees("Password")
     browser.press(f"{TAB}{ADMIN[0]}{TAB}{ADMIN[1]}{ENTER}")
     browser.sees("Logged in as admin.*Overview")
-    browser.click("Users")
+    browser.click("Access")
     browser.click("Create user")
     browser.submit("Create", "do not match", user="bob", password=bob[1], repeated="other")
     browser.submit("Create", r"Created user bob.*bob\s+Normal\s+enabled", repeated=bob[1])
@@ -196,7 +203,7 @@ def users(context):
     browser.sees("Password")
     browser.press(f"{TAB}{bob[0]}{TAB}{bob[1]}{ENTER}")
     browser.sees("Logged in as bob.*Overview")
-    browser.click("Users")
+    browser.click("Access")
     browser.sees("bob may not.*could not be loaded")
     browser.click("Create user")
     browser.submit("Create", "Repeat the password.*bob may not", user="eve", password="eve's sécret", repeated="eve's sécret")
@@ -208,7 +215,7 @@ def users(context):
     browser.sees("Password")
     browser.press(f"{TAB}{ADMIN[0]}{TAB}{ADMIN[1]}{ENTER}")
     browser.sees("Logged in as admin.*Overview")
-    browser.click("Users")
+    browser.click("Access")
     browser.click("Set password", "admin")
     browser.submit("Set password", "Set the password of admin\\.", password="my sécret", repeated="my sécret")
     browser.click("Delete", "bob")
@@ -223,7 +230,7 @@ def users(context):
 def hostile(context):
     _, where = up(context)
     browser = ConsoleBrowser(context, where["console"])
-    browser.click("Topics")
+    browser.click("Topics and messages")
     browser.click("Create topic")
     browser.submit("Create", r"GTY-\d+", topic=MARKUP)
     assert_only_text(browser)
@@ -245,8 +252,6 @@ def hostile(context):
     browser.submit("Create", "Created user <img.*Normal", user=MARKUP, password="a-password", repeated="a-password")
     browser.click("Add rule", MARKUP)
     browser.submit("Save", r"Allow\s+Pub\s+Topic:<img", resource=f"Topic:{MARKUP}", actions=["Pub"])
-    browser.search("ACL rules", "(.*[")
-    browser.sees("No rows match")
     browser.click("Delete", MARKUP)
     browser.sees("Type <img")
     assert_only_text(browser)
@@ -284,7 +289,7 @@ def many(context):
     browser.devtools("Page.addScriptToEvaluateOnNewDocument", source="AbortSignal.timeout = () => new AbortController().signal")
     browser.open(where["console"])
     browser.sees("Busiest topics.*1–10 of 10,000", 300)
-    browser.click("Topics")
+    browser.click("Topics and messages")
     browser.sees("All topics.*1–25 of 10,000")
     assert browser.evaluate("document.querySelectorAll('*').length") < 500
     browser.click("Topic")
@@ -295,6 +300,8 @@ def many(context):
     shows(9975, 9999)
     browser.click("Topic")
     shows(9999, 9975)
+    browser.search("All topics", "(.*[")
+    browser.sees("No rows match")
     browser.search("All topics", "TOPIC-99")
     browser.sees("1–25 of 111")
     browser.click("Next")

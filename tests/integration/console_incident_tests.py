@@ -104,7 +104,7 @@ def wrong_tag(context):
     browser = follow_finding(context, where, "filter-matches-nothing", "audit")
     browser.sees(r"filter matches nothing.*paid.*Subscriptions.*orders\s+TAG\s+payed")
     browser.screenshot("wrong-tag")
-    browser.click("Find a message")
+    browser.menu("Topics and messages", "Find a message")
     browser.submit("Find", rf"audit\s+filtered out\s+[^\n]*paid[^\n]*payed.*shipping\s+committed.*{ids[3]}",
                    wanted="order-3", topic="orders")
     browser.submit("Find", r"^(?!.*shipping).*audit\s+filtered out", group="audit")

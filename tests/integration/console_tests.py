@@ -2,7 +2,6 @@
 """The console in a real browser, and the demo. With GANTRY_UPDATE_DOCS=1, the tests take the pictures in docs/images."""
 import base64
 import json
-import re
 import ssl
 
 from access_tests import ADMIN, ALICE, FIRST_USER, call
@@ -117,11 +116,12 @@ def every_page(context):
     for page in DEMO_PAGES:
         browser.go(page)
         until(page, lambda: browser.evaluate("document.querySelector('td') !== null") and "正在诊断" not in browser.text())
-        english = re.findall(r"(?<![\w-])[A-Za-z]+ [a-z]+ .*", re.sub(r"gantry [ -~]+", "", browser.text()))
+        english = browser.english_phrases()
         assert not english, (page, english)
         look_at(page, "-zh")
     browser.screen(390, 844, "light")
     browser.submit("菜单", "分层存储")
+    browser.screenshot("menu-zh-phone")
     browser.submit("English", "Log out")
     browser.assert_no_errors()
 
@@ -164,7 +164,7 @@ def messages(context):
     browser.press(f"{TAB}{TAB}a/b{ENTER}")
     browser.sees("Found by key.*9007199254740993")
     assert "markup" not in browser.text()
-    browser.press(14 * TAB + ENTER)  # the form, the search, the table and its six headings
+    browser.press(13 * TAB + ENTER)  # the form, the table and its six headings
     browser.sees(r'\{\n  "n": 9007199254740993,\n  "s": "a, b"\n\}.*sent\s+the-senders')
     browser.press(ESCAPE)
     until("the message to close", lambda: "the-senders" not in browser.text())

@@ -407,7 +407,7 @@ def manual(context):
 def console(context):
     _, where = up(context)
     browser = ConsoleBrowser(context, where["console"])
-    browser.click("Quotas")
+    browser.menu("Access", "Quotas")
     browser.click("Set quota")
     browser.submit("Save", "from 1 to 1000000000", kind="topic", name="<b>*", send_rate="0")
     browser.submit("Save", "Messages sent per second: 100", send_rate="100")

@@ -309,7 +309,7 @@ def console_page(context):
     browser.sees("This cluster has no standby")
     east, west = two_sites(context)
     browser.open(shared(context, west.names.address).split("#")[0] + "#standby")
-    browser.sees(r"This is site west.*broker-a\s+following.*1/1\s+east\s+east primary.*No problems found")
+    browser.sees(r"This is site west.*broker-a\s+following.*1 of 1\s+east\s+east primary.*No problems found")
     browser.screenshot("standby")
     east.kill()
     await_findings(west, "standby-no-primary")

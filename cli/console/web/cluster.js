@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages about the whole cluster.
 import { ask, occasionally } from './api.js';
-import { link, problem, timeCell } from './elements.js';
-import { urgentFindings } from './findings.js';
+import { link, memberCount, problem, timeCell } from './elements.js';
+import { findingsSummary } from './findings.js';
 import { t, translated } from './language.js';
 import { Plots } from './plot.js';
 import { table } from './table.js';
@@ -12,18 +12,33 @@ const largest = (rows, field) => rows.toSorted((a, b) => b[field] - a[field]);
 const percent = ratio => ratio === undefined ? undefined : `${Math.round(100 * ratio)} %`;
 const STATES = new Map([['leads', t`leading`], ['silent', t`unreachable`]]);
 
+const answers = member => !['not connected', 'silent'].includes(member.state);
+
+// The NameServer knows only the members that have registered. `view` has the whole Raft group,
+// unless it is still loading or the set is Apache's. Only a leader knows which members answer.
+function membersCell(set, view) {
+  if (!view.members) return String(set.members);
+  const available = view.leader ? view.members.filter(answers).length : set.members;
+  return memberCount(available, view.members.length);
+}
+
 export function overview() {
   const plots = new Plots({ sent: t`Messages in per second`, delivered: t`Messages out per second`, lag: t`Total consumer lag` });
   const diagnosis = occasionally(15_000, () => ask('doctor'));
+  const views = new Map();
+  function viewOf({ broker }) {
+    if (!views.has(broker)) views.set(broker, occasionally(5000, () => ask('members', { broker })));
+    return views.get(broker)();
+  }
   async function load() {
     const { brokerSets, topics, groups } = await ask('top');
     return [
+      ...findingsSummary(diagnosis()),
       plots.draw({ sent: sum(topics, 'inPerS'), delivered: sum(brokerSets, 'outPerS'), lag: sum(groups, 'lag') }),
-      urgentFindings(diagnosis()),
       table(t`Broker sets`, brokerSets, {
         [t`Name`]: set => set.broker,
         [t`Leader`]: set => set.error ? problem(set.error) : set.leader || problem(t`none`),
-        [t`Members`]: set => set.members,
+        [t`Members`]: set => membersCell(set, viewOf(set)),
         [t`Disk usage`]: set => percent(set.diskRatio),
       }, { pageSize: 10, empty: t`No broker is registered.` }),
       table(t`Busiest topics`, largest(topics, 'inPerS'), {

@@ -56,6 +56,9 @@ export const count = value => value.toLocaleString(locale, { maximumFractionDigi
 export const time = ms => ms > 0 ? new Date(ms).toLocaleString(locale) : undefined;
 // A table cell that sorts by the time, not by its text.
 export const timeCell = ms => ms > 0 ? element('span', { 'data-sort': ms }, time(ms)) : undefined;
+// How many of a broker set's members are available.
+export const memberCount = (available, all) =>
+  element('span', { class: available < all && 'badge warning' }, t`${available} of ${all}`);
 export const queueName = ({ broker, queue }) => `${broker}:${queue}`;
 
 export function age(ms) {

@@ -5,7 +5,7 @@ import { address } from './elements.js';
 import { confirmByName, edited, input, lines, openForm, select, textarea } from './forms.js';
 import { t, translated } from './language.js';
 
-export const deliveryOf = config => config.consumeOrderly ? 'fifo' : 'concurrent';
+const deliveryOf = config => config.consumeOrderly ? 'fifo' : 'concurrent';
 
 const settingsFields = config => [
   input(t`Maximum redeliveries`, 'retries', {

@@ -5,7 +5,7 @@ import { LetterSelection, deadLetterTopic } from './dead_letters.js';
 import { age, badge, count, element, link, messageLink, note, prose, queueName, timeCell, toggle, toolbar } from './elements.js';
 import { exportButtons } from './export.js';
 import { action } from './forms.js';
-import { createGroup, deleteGroup, deliveryOf, editGroup } from './group_forms.js';
+import { createGroup, deleteGroup, editGroup } from './group_forms.js';
 import { t, translated } from './language.js';
 import { opener, preview } from './message.js';
 import { Plots } from './plot.js';
@@ -44,6 +44,13 @@ const summary = ({ oldestWaitingMs, members, throttledBy }, { total }) => elemen
   [t`Dead letters`, total === undefined ? '–' : count(total)],
   [t`Held by a quota`, throttledBy ? element('a', { href: '#quotas' }, translated(throttledBy)) : t`no`],
 ].map(([name, value]) => element('div', {}, element('dt', {}, name), element('dd', {}, value))));
+
+// A remoting consumer with an orderly listener leaves `consumeOrderly` false, so that value does
+// not mean that the group consumes concurrently.
+const settingsNote = ({ consumeOrderly, retryMaxTimes }) => note([
+  consumeOrderly && t`Delivery: fifo.`, t`Maximum redeliveries: ${retryMaxTimes}.`,
+  t`Remoting consumers choose their own order and limit.`,
+].filter(Boolean).join(' '));
 
 // The quotas that cover the group or its topics, and the one that holds it back.
 function quotaTable({ group, lagByTopic, throttledBy }, { quotas = [] }) {
@@ -96,7 +103,7 @@ function one(group) {
           [t`Type`]: row => row.type,
           [t`Filter`]: row => prose(row.expression),
         }),
-        note(t`Delivery: ${translated(deliveryOf(config))}. Maximum redeliveries: ${config.retryMaxTimes}.`),
+        settingsNote(config),
         table(t`Queues`, queues, {
           [t`Topic`]: queue => link('topics', queue.topic),
           [t`Queue`]: queueName,

@@ -5,13 +5,14 @@
 // and optionally `tools` that stand above them and `everyMs`, the time between two loads (null: it is loaded once).
 import { NotLoggedIn } from './api.js';
 import { brokers, overview } from './cluster.js';
-import { address, button, element, note, shown, update } from './elements.js';
+import { button, element, note, shown, update } from './elements.js';
 import { doctor } from './findings.js';
 import { groups } from './groups.js';
 import { isChinese, locale, switchLanguage, t } from './language.js';
 import { login } from './login.js';
 import { message } from './message_page.js';
 import { messages } from './messages.js';
+import { navigation } from './navigation.js';
 import { pending } from './pending.js';
 import { producers } from './producers.js';
 import { quotas } from './quotas.js';
@@ -26,11 +27,6 @@ import { users } from './users.js';
 const pages = new Map(Object.entries({
   overview, brokers, topics, groups, producers, message, messages, search, pending, tier, standby, settings, users, quotas, doctor, login,
 }));
-const MENU = {
-  overview: t`Overview`, topics: t`Topics`, groups: t`Consumer groups`, producers: t`Producers`, message: t`Find a message`,
-  pending: t`Timers and transactions`, brokers: t`Brokers`, tier: t`Tiered storage`, standby: t`Standby`, settings: t`Settings`,
-  users: t`Users`, quotas: t`Quotas`, doctor: t`Doctor`,
-};
 let afterLogin;      // the address that needed a login
 let current;         // the page, its `content`, and the state of its loads
 let nextNotice = '';  // for the page that a change leads to
@@ -98,7 +94,7 @@ function show() {
   const heading = element('h1', { tabindex: -1 }, current.title);
   document.querySelector('main').replaceChildren(heading, current.tools, current.content);
   document.title = shown(`${current.title} · Gantry`);
-  for (const entry of document.querySelectorAll('nav a')) entry.setAttribute('aria-current', entry.hash === `#${name}` && 'page');
+  document.querySelector('nav').replaceChildren(...navigation(name));
   menu.ariaExpanded = 'false';
   say('trouble', '');
   showNotice(nextNotice);
@@ -136,7 +132,6 @@ document.getElementById('door').onclick = () => {
 document.getElementById('language').onclick = switchLanguage;
 menu.onclick = () => { menu.ariaExpanded = String(menu.ariaExpanded !== 'true'); };
 document.documentElement.lang = locale;
-document.querySelector('nav').append(...Object.entries(MENU).map(([name, text]) => element('a', { href: address(name) }, text)));
 say('menu', t`Menu`);
 say('live-label', t`Live`);
 say('language', isChinese ? 'English' : '中文');

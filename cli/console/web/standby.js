@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The role of each broker set at this site, and the standby's lag.
 import { ask } from './api.js';
-import { age, badge, element, note, prose, sizeCell } from './elements.js';
+import { age, badge, element, memberCount, note, prose, sizeCell } from './elements.js';
 import { t, translated } from './language.js';
 import { table } from './table.js';
 
@@ -36,7 +36,7 @@ export const standby = () => ({
         [t`State`]: front => stateBadge(front.state),
         [t`Standby lag`]: ({ lagMs }) => lagMs < 0 ? undefined : element('span', { 'data-sort': lagMs }, age(lagMs)),
         [t`Not copied yet`]: ({ lagBytes, peerState }) => lagBytes < 0 || !peerState ? undefined : sizeCell(lagBytes),
-        [t`Members`]: front => `${front.members}/${front.membersExpected}`,
+        [t`Members`]: front => memberCount(front.members, front.membersExpected),
         [t`Primary site`]: front => front.primarySite,
         [t`Other site`]: ({ peerSite, peerState }) => peerSite ? element('span', {}, `${peerSite} `, stateBadge(peerState)) : undefined,
       }),

@@ -4,6 +4,7 @@ import { button, count, element, note, problem, toolbar, update } from './elemen
 import { t } from './language.js';
 
 const ACTIONS = t`Actions`;  // the title of a column that is neither searched nor sorted
+const SHORT_ROWS_MAX = 10;  // so few rows need no search
 const collator = new Intl.Collator(undefined, { numeric: true });
 const textOf = cell => cell instanceof Node ? cell.textContent : String(cell ?? '');
 const keyOf = cell => typeof cell === 'number' ? cell : cell?.dataset?.sort ? Number(cell.dataset.sort) : textOf(cell);
@@ -89,9 +90,10 @@ class DataTable extends HTMLElement {
     if (last === 0 && !more) return element('div');
     const turn = (text, page) => button(text, () => this.turnTo(page), { disabled: page === this.page || page < 0 || page > last });
     const end = Math.min(total, (this.page + 1) * pageSize);
-    const range = `${count(Math.min(end, this.page * pageSize + 1))}–${count(end)}`;
+    const [from, to, all] = [Math.min(end, this.page * pageSize + 1), end, total].map(count);
+    const range = more ? t`${from}–${to} of ${all} loaded` : t`${from}–${to} of ${all}`;
     return element('div', { class: 'pager' },
-      element('span', { class: 'faint' }, more ? t`${range} of ${count(total)} loaded` : t`${range} of ${count(total)}`),
+      element('span', { class: 'faint' }, range),
       turn(t`First`, 0), turn(t`Previous`, this.page - 1),
       more && this.page === last ? button(t`Next`, () => this.loadMore()) : turn(t`Next`, this.page + 1), turn(t`Last`, last));
   }
@@ -101,7 +103,7 @@ class DataTable extends HTMLElement {
     const rows = this.matchingRows();
     const last = Math.max(0, Math.ceil(rows.length / pageSize) - 1);
     this.page = Math.min(this.page, last);
-    this.search.hidden = this.data.rows.length === 0 && this.search.value === '';
+    this.search.hidden = this.data.rows.length <= SHORT_ROWS_MAX && this.search.value === '';
     const ifEmpty = () => error ? problem(error.message) : note(this.data.rows.length === 0 ? empty : t`No rows match the search.`);
     // While they are written into the document, the headings carry no order: they would be replaced and lose the focus.
     for (const heading of this.querySelectorAll('th')) heading.removeAttribute('aria-sort');

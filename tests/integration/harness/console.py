@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import subprocess
 import urllib.error
 import urllib.request
@@ -84,10 +85,17 @@ class ConsoleBrowser(Browser):
         })""", page)
 
     def click(self, text, within=""):
-        """Clicks the enabled button or link with exactly this text; `within` is text in its table row."""
+        """Clicks the visible, enabled button or link with this text; `within` is in its row."""
         script = f"""[...{SCOPE}.querySelectorAll('button:enabled, a')].some(node => node.textContent === arguments[0] &&
+            node.checkVisibility() &&
             (node.closest('tr')?.textContent ?? '').includes(arguments[1]) && !node.click())"""
         until(f"the button {text!r}", lambda: self.evaluate(script, text, within))
+
+    def menu(self, section, page):
+        self.click(section)
+        until(section, lambda: self.evaluate(
+            "document.querySelector('nav > [aria-current]').textContent") == section)
+        self.click(page)
 
     def fill(self, **values):
         """Sets the fields of the open form. A list names the checkboxes to check, and _ in a name stands for -."""
@@ -106,7 +114,8 @@ class ConsoleBrowser(Browser):
 
     def search(self, table, text):
         """Types the text into the search of the table, in place of what was there."""
-        script = """[...document.querySelectorAll(`data-table[name="${arguments[0]}"] .caption input`)].map(field => {
+        script = """[...document.querySelectorAll(`data-table[name="${arguments[0]}"] .caption input`)]
+            .filter(field => field.checkVisibility()).map(field => {
             field.focus();
             field.select();
         }).length"""
@@ -130,6 +139,27 @@ class ConsoleBrowser(Browser):
         for folder in ("build/screenshots", "docs/images") if in_docs and UPDATE_DOCS else ("build/screenshots",):
             (ROOT / folder).mkdir(parents=True, exist_ok=True)
             (ROOT / folder / f"console-{name}.png").write_bytes(picture)
+
+    def screenshot_variants(self, name):
+        """In English and Chinese, wide and narrow. The Chinese page must have no English phrase."""
+        def is_loaded():
+            return self.evaluate("document.querySelector('td') !== null") and not re.search(
+                "The doctor is examining|正在诊断", self.text())
+
+        for suffix, other, button in (("", "中文", "English"), ("-zh", "English", "中文")):
+            until(name, is_loaded, 60)
+            assert not suffix or not self.english_phrases(), (name, self.english_phrases())
+            for width, height, size in ((390, 1100, "-phone"), (1180, 960, "")):
+                self.screen(width, height, "light")
+                self.assert_accessible(name)
+                self.screenshot(name + suffix + size)
+            self.submit(other, button)
+        until(name, is_loaded, 60)
+
+    def english_phrases(self):
+        """Those outside of commands."""
+        text = re.sub(r"gantry [ -~]+", "", self.text())
+        return re.findall(r"(?<![\w-])[A-Za-z]+ [a-z]+ .*", text)
 
     def assert_accessible(self, page):
         assert self.evaluate("document.documentElement.scrollWidth <= innerWidth"), f"{page} is wider than the screen"
