@@ -139,9 +139,9 @@ def groups(context):
     browser.submit("Reset offsets", r"on orders\. Messages to redeliver: 24\..*Consumer lag\s+30")
     assert offsets() == [0, 0, 0]
 
-    gantry(where["namesrv"], "topic", "create", "wide", "--queues", 12)
+    gantry(where["namesrv"], "topic", "create", "wide", "--queues", 16)
     browser.click("Reset offsets")
-    browser.submit("Preview", "without an offset so far: 12", topic="wide", to="latest")
+    browser.submit("Preview", "without an offset so far: 16", topic="wide", to="latest")
     browser.search("Preview", f":11{ENTER}")
     assert browser.column("Preview") == ["broker-a:11"], "Enter must not confirm the reset"
     browser.click("Cancel")

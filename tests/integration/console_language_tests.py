@@ -12,7 +12,8 @@ SERVER_SOURCES = ("cli/doctor/*_rules.cc", "cli/commands/topic_risks.cc", "broke
 
 
 def dictionary(name):
-    entries = json.loads("{" + ",".join(re.findall(r'^  (".*"),$', (WEB / name).read_text(), re.M)) + "}")
+    rows = re.findall(r'^  (".*":\s+".*"),$', (WEB / name).read_text(), re.M)
+    entries = json.loads("{" + ",".join(rows) + "}")
     for key, translation in entries.items():
         assert sorted(map(int, re.findall(r"\{(\d)!?\}", translation))) == list(range(key.count("{}"))), key
     return entries
@@ -39,3 +40,11 @@ def translations(_):
     missing = [phrase for name in SERVER_SOURCES for path in ROOT.glob(name) for phrase in phrases(path)
                if not any(phrase in key for key in patterns)]
     assert not missing, "zh_server.js lacks:\n" + "\n".join(missing)
+
+
+@test("console.every-check-has-a-title")
+def titles(_):
+    manual = (ROOT / "docs/operations/doctor.md").read_text()
+    checks = set(re.findall(r"^\| `([\w-]+)` \| (?:problem|warning|advice) ", manual, re.M))
+    titled = set(re.findall(r"'([\w-]+)': t`", (WEB / "checks.js").read_text()))
+    assert checks == titled, f"no title: {checks - titled}; no check: {titled - checks}"

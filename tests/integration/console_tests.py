@@ -72,7 +72,7 @@ DEMO_PAGES = {
     "groups/demo-billing": "dead letters.*expired.*Resend all",
     "message/order-7/demo-orders": r"demo-couriers\s+filtered out.*Timeline.*demo@demo-billing.*dead-lettered.*expired",
     "search/demo-orders/expired/amount > 0///1000": "Matches: [1-9].*order-7",
-    "pending": r"demo-payments\s+\w+\s+demo-checkout.*Timers due next.*demo-reminders",
+    "pending": r"demo-payments\s+demo-checkout.*Timers due next.*demo-reminders",
     "producers": r"demo-shop\s+demo@shop",
     "tier": r"broker-a\s+ok.*MiB\s+[1-9]\d*\t.*demo-bucket",
     "settings": r"aclEnable\s+false",

@@ -14,10 +14,10 @@ const STATES = new Map([['leads', t`leading`], ['silent', t`unreachable`]]);
 
 const answers = member => !['not connected', 'silent'].includes(member.state);
 
-// The NameServer knows only the members that have registered. `view` has the whole Raft group,
-// unless it is still loading or the set is Apache's. Only a leader knows which members answer.
+// The NameServer knows only the members that have registered. `view` has the whole Raft group, or
+// an error for Apache's brokers. Only a leader knows which members answer.
 function membersCell(set, view) {
-  if (!view.members) return String(set.members);
+  if (!view.members) return view.error ? String(set.members) : t`Loading…`;
   const available = view.leader ? view.members.filter(answers).length : set.members;
   return memberCount(available, view.members.length);
 }
@@ -37,8 +37,8 @@ export function overview() {
       plots.draw({ sent: sum(topics, 'inPerS'), delivered: sum(brokerSets, 'outPerS'), lag: sum(groups, 'lag') }),
       table(t`Broker sets`, brokerSets, {
         [t`Name`]: set => set.broker,
-        [t`Leader`]: set => set.error ? problem(set.error) : set.leader || problem(t`none`),
         [t`Members`]: set => membersCell(set, viewOf(set)),
+        [t`Leader`]: set => set.error ? problem(set.error) : set.leader || problem(t`none`),
         [t`Disk usage`]: set => percent(set.diskRatio),
       }, { pageSize: 10, empty: t`No broker is registered.` }),
       table(t`Busiest topics`, largest(topics, 'inPerS'), {

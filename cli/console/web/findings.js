@@ -20,17 +20,20 @@ const byKind = findings => merged(findings, ({ severity, check }) => `${severity
 const titleOf = ([{ check }]) => CHECKS.get(check)?.title ?? check;
 const joined = nodes => nodes.flatMap(node => [t`, `, node]).slice(1);
 
-function subjectLink({ check, subject }) {
-  const [, kind, name] = subject.match(/^(group|topic) (.+)$/) ?? [];
-  const href = kind ? address(`${kind}s`, name) : address(CHECKS.get(check)?.page || 'brokers');
-  return element('a', { href }, translated(subject));
+function causeAddress({ check, subjectKind, subjectName, messageId }) {
+  if (messageId) return address('message', messageId);
+  const page = CHECKS.get(check)?.page, own = { group: 'groups', topic: 'topics' }[subjectKind];
+  // A topic's settings are on its own page.
+  return own && (!page || page === 'settings') ? address(own, subjectName)
+    : address(page || 'brokers');
 }
 
+const subjectLink = finding =>
+  element('a', { href: causeAddress(finding) }, translated(finding.subject));
 const bySubject = findings => merged(findings, finding => finding.subject).map(([first]) => first);
 const sentence = findings =>
   element('div', {}, joined(bySubject(findings).map(subjectLink)), t`: `,
     translated(findings[0].what));
-const remedy = text => element('div', { class: 'faint' }, translated(text));
 
 function inBrief(findings) {
   const sentences = merged(findings, finding => finding.what), subjects = bySubject(findings);
@@ -41,8 +44,15 @@ function inBrief(findings) {
   return prose(joined(subjects.slice(0, SUBJECTS_MAX).map(subjectLink)), ' · ', all);
 }
 
-const inFull = findings => prose(merged(findings, finding => finding.remedy).flatMap(alike =>
-  [...merged(alike, finding => finding.what).map(sentence), remedy(alike[0].remedy)]));
+// Remedies that end in a command for their subject are merged too.
+const generalRemedy = ({ remedy, subjectName }) =>
+  remedy.endsWith(` ${subjectName}`) ? `${remedy.slice(0, -subjectName.length)}NAME` : remedy;
+
+const inFull = findings => prose(merged(findings, generalRemedy).flatMap(alike => [
+  ...merged(alike, finding => finding.what).map(sentence),
+  element('div', { class: 'faint' },
+    translated(bySubject(alike).length > 1 ? generalRemedy(alike[0]) : alike[0].remedy)),
+]));
 
 const findingsTable = (kinds, detail, options) => table(t`Findings`, kinds, {
   [t`Severity`]: ([{ severity }]) => badge(translated(severity), severity),

@@ -12,7 +12,9 @@ const settingsFields = config => [
     type: 'number', min: 0, required: true, value: config.retryMaxTimes,
     hint: t`After these, a message moves to the dead-letter topic. A consumer can set its own limit.`,
   }),
-  select(t`Delivery`, 'delivery', ['concurrent', 'fifo'].map(name => [name, translated(name)]), { value: deliveryOf(config), hint: t`Applies to gRPC consumers.` }),
+  select(t`Delivery to gRPC consumers`, 'delivery',
+    ['concurrent', 'fifo'].map(name => [name, translated(name)]),
+    { value: deliveryOf(config), hint: t`Remoting consumers choose their own order.` }),
   textarea(t`Attributes to set`, 'attribute', { hint: t`One key=value per line. Other attributes keep their values.` }),
 ];
 

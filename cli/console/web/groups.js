@@ -2,9 +2,10 @@
 // The list of consumer groups, and one group with the reasons for its lag.
 import { asResult, ask, occasionally, orElse } from './api.js';
 import { LetterSelection, deadLetterTopic } from './dead_letters.js';
-import { age, badge, count, element, link, messageLink, note, prose, queueName, timeCell, toggle, toolbar } from './elements.js';
+import { age, count, element, link, note, prose, queueName, timeCell, toggle, toolbar } from './elements.js';
 import { exportButtons } from './export.js';
 import { action } from './forms.js';
+import { causes, commonSubscriptions } from './group_causes.js';
 import { createGroup, deleteGroup, editGroup } from './group_forms.js';
 import { t, translated } from './language.js';
 import { opener, preview } from './message.js';
@@ -29,15 +30,6 @@ function list() {
   };
 }
 
-const HARMLESS = ['backlog', 'retrying'];
-
-const reasonTable = ({ reasons = [], lag }) => table(t`Why messages do not arrive`, reasons, {
-  [t`Reason`]: ({ reason }) => badge(translated(reason), HARMLESS.includes(reason) ? '' : 'warning'),
-  [t`Where`]: row => [row.topic, row.queue < 0 ? row.broker : queueName(row)].filter(Boolean).join(', '),
-  [t`Detail`]: ({ detail, messageId, topic }) =>
-    prose(translated(detail), ' ', messageId && messageLink({ id: messageId, topic }, t`Show the message`)),
-}, { pageSize: 5, empty: lag > 0 ? t`The brokers report no reason for the lag.` : t`The group is up to date.` });
-
 const summary = ({ oldestWaitingMs, members, throttledBy }, { total }) => element('dl', { class: 'card' }, [
   [t`Oldest waiting message`, oldestWaitingMs > 0 ? age(Date.now() - oldestWaitingMs) : '–'],
   [t`Consumers online`, count(members.length)],
@@ -45,11 +37,10 @@ const summary = ({ oldestWaitingMs, members, throttledBy }, { total }) => elemen
   [t`Held by a quota`, throttledBy ? element('a', { href: '#quotas' }, translated(throttledBy)) : t`no`],
 ].map(([name, value]) => element('div', {}, element('dt', {}, name), element('dd', {}, value))));
 
-// A remoting consumer with an orderly listener leaves `consumeOrderly` false, so that value does
-// not mean that the group consumes concurrently.
-const settingsNote = ({ consumeOrderly, retryMaxTimes }) => note([
-  consumeOrderly && t`Delivery: fifo.`, t`Maximum redeliveries: ${retryMaxTimes}.`,
-  t`Remoting consumers choose their own order and limit.`,
+// A false `consumeOrderly` does not mean concurrent: remoting consumers ignore that setting.
+const settingsNote = ({ ordered, config: { consumeOrderly, retryMaxTimes } }) => note([
+  consumeOrderly ? t`Delivery: fifo.` : ordered && t`The group consumes in order.`,
+  t`Maximum redeliveries: ${retryMaxTimes}.`, t`A consumer can set its own limit.`,
 ].filter(Boolean).join(' '));
 
 // The quotas that cover the group or its topics, and the one that holds it back.
@@ -92,18 +83,14 @@ function one(group) {
     async load() {
       // A user who may not read the dead-letter messages still sees the rest of the page.
       const [found, letters] = await Promise.all([ask('group', { group }), ask('letters', { group }).catch(orElse({ total: 0 })).catch(asResult)]);
-      const { lag, tps, config, queues, subscriptions, members } = found;
+      const { lag, tps, queues, members } = found;
       return [
         summary(found, letters),
-        reasonTable(found),
-        plots.draw({ lag, delivered: tps }),
+        ...causes(found),
         quotaTable(found, limits()),
-        table(t`Subscriptions`, subscriptions, {
-          [t`Topic`]: row => link('topics', row.topic),
-          [t`Type`]: row => row.type,
-          [t`Filter`]: row => prose(row.expression),
-        }),
-        settingsNote(config),
+        plots.draw({ lag, delivered: tps }),
+        commonSubscriptions(found),
+        settingsNote(found),
         table(t`Queues`, queues, {
           [t`Topic`]: queue => link('topics', queue.topic),
           [t`Queue`]: queueName,

@@ -27,10 +27,10 @@ const transactionTable = ({ total = 0, transactions = [], error }) => [
   table(t`Open transactions`, transactions, {
     [t`Open for`]: row => ageCell(row.storedMs),
     [t`Topic`]: row => link('topics', row.topic),
-    [t`Message`]: row => messageLink(row),
     [t`Producer group`]: row => row.producerGroup,
     [t`Checks`]: row => row.checks,
     [t`Broker set`]: row => row.broker,
+    [t`Message`]: row => messageLink(row),
   }, { error, pageSize: 10, empty: t`No transaction is open.` }),
   note(total > transactions.length ? t`These are the oldest of ${count(total)} open transactions.` : ''),
 ];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The quotas of the broker sets, and the groups that wait for one.
 import { ask, tell } from './api.js';
-import { link, toolbar } from './elements.js';
+import { link, prose, toolbar } from './elements.js';
 import { action, confirmChange, edited, input, openForm, select } from './forms.js';
 import { t, translated } from './language.js';
 import { table } from './table.js';
@@ -62,7 +62,7 @@ export const quotas = () => ({
         [t`Kind`]: row => translated(row.kind),
         [t`Name`]: row => row.name,
         [t`Broker set`]: row => row.broker,
-        [t`Limits`]: limitsText,
+        [t`Limits`]: row => prose(limitsText(row)),
         [t`Actions`]: row => toolbar(action(t`Edit`, () => editQuota(row)), action(t`Delete`, () => deleteQuota(row), 'danger')),
       }, { empty: t`No quotas yet.` }),
       table(t`Throttled groups`, throttled, {

@@ -4,7 +4,7 @@ import { button, count, element, note, problem, toolbar, update } from './elemen
 import { t } from './language.js';
 
 const ACTIONS = t`Actions`;  // the title of a column that is neither searched nor sorted
-const SHORT_ROWS_MAX = 10;  // so few rows need no search
+const SHORT_ROWS_MAX = 15;  // so few rows need no search
 const collator = new Intl.Collator(undefined, { numeric: true });
 const textOf = cell => cell instanceof Node ? cell.textContent : String(cell ?? '');
 const keyOf = cell => typeof cell === 'number' ? cell : cell?.dataset?.sort ? Number(cell.dataset.sort) : textOf(cell);

@@ -26,7 +26,7 @@ export const ZH_SERVER = {
   "disabled": "已禁用",
   "ok": "正常",
   "off": "未启用",
-  "failing": "故障",
+  "failing": "持续失败",
   "topic {}": "主题 {0}",
   "group {}": "消费者组 {0}",
   "user {}": "用户 {0}",
@@ -96,6 +96,39 @@ export const ZH_SERVER = {
   "Find the consumer and the message: gantry group describe {}": "找出该消费者和消息：gantry group describe {0}",
   "Its filter on topic {} may be wrong: {}.": "它在主题 {0} 上的过滤条件可能有误：{1!}。",
   "Compare its subscription with the tags and properties that producers set.": "将其订阅与生产者设置的 Tag 和属性进行对比。",
+  "Its members have different subscriptions to topic {}, so messages can be lost or left waiting: {}.":
+    "其成员对主题 {0} 的订阅不一致，消息可能丢失或无人消费：{1!}。",
+  "Give all members the same subscriptions, or finish the deployment: gantry group describe {}":
+    "让所有成员使用相同的订阅，或完成发布：gantry group describe {0}",
+  "Its consumers fail most messages of topic {}: {}.": "主题 {0} 的大部分消息消费失败：{1!}。",
+  "Look for the error in the consumers' logs: gantry group describe {}":
+    "在消费者的日志中查找错误：gantry group describe {0}",
+  "An ordered queue of topic {} is blocked by a message that its consumer fails or does not finish: {}.":
+    "主题 {0} 的一个顺序队列被消费失败或未完成的消息阻塞：{1!}。",
+  "The quota of {} limits the group.{}": "该组受到{0!} 的配额限制。{1}",
+  // The first two values are the quota's kind and name, and the third is one of the next entries.
+  "The quota of {} {} {}: {}={}.": "{0!} {1} 的配额正在{2!}：{3}={4}。",
+  "delays sends": "延迟发送",
+  "rejects sends": "拒绝发送",
+  "rejects requests": "拒绝请求",
+  "Reduce the load, or raise the limit that gantry quota list shows.":
+    "降低负载，或调高 gantry quota list 显示的限制。",
+  "Producer group {} leaves transactions open, so no consumer gets their messages. Open: {}. The oldest has waited for {}.":
+    "生产者组 {0} 有 {1} 个事务未决，消费者收不到这些消息。最早的一个已等待 {2!}。",
+  "Check that its producers are online and respond to transaction checks: gantry transaction list --topic {}":
+    "确认其生产者在线并响应事务回查：gantry transaction list --topic {0}",
+  "Transactions of producer group {} had no outcome and were discarded, so no consumer gets their messages. Discarded: {}.":
+    "生产者组 {0} 有 {1} 个事务因没有结果而被丢弃，消费者收不到这些消息。",
+  "Fix the producer's transaction check. See the newest: gantry message trace {}":
+    "修复生产者的事务回查。查看最新的一个：gantry message trace {0}",
+  "Its replicated state differs from the leader's.": "其复制状态与主节点不一致。",
+  "Remove the member, keep its store for a bug report, and let it join again with an empty one.":
+    "移除该成员，保留其存储用于报告问题，再让它以空存储重新加入。",
+  "Only the oldest {} of {} open transactions were examined.":
+    "{1} 个未决事务中只检查了最早的 {0} 个。",
+  "Only the newest {} of {} discarded transactions were examined.":
+    "{1} 个被丢弃的事务中只检查了最新的 {0} 个。",
+  "The findings may be incomplete.": "诊断结果可能不完整。",
   "Retention has deleted {} messages before the group consumed them.": "有 {0} 条消息在被该组消费前已过期删除。",
   "Raise fileReservedTime, or delete the group if nobody needs it.": "调高 fileReservedTime；若不再需要该组，请将其删除。",
   "Consumer lag is {}, and the oldest message has waited for {}.": "堆积 {0} 条消息，最早的一条已等待 {1!}。",
@@ -177,6 +210,7 @@ export const ZH_SERVER = {
   "filter matches nothing": "过滤条件无匹配",
   "dead letters": "死信",
   "backlog": "消息堆积",
+  "subscriptions differ": "订阅不一致",
   "{} min": "{0} 分钟",
   "{} h": "{0} 小时",
   "the properties do not match '{}'": "属性不满足“{0}”",
@@ -206,6 +240,33 @@ export const ZH_SERVER = {
   "offset {} was delivered, and is unfinished after {}": "位点 {0} 已投递，{1!}后仍未完成",
   "no consumer has fetched offset {} for {}": "位点 {0} 已有 {1!}无人拉取",
   "none of the newest {} messages matches": "最新的 {0} 条消息均不匹配",
+  "{} waiting for a retry": "{0} 条消息等待重试",
+  "{} of the last {} deliveries failed": "最近 {1} 次投递中有 {0} 次失败",
+  "{} subscribes to '{}'": "{0!} 订阅了“{1}”",
+  "{} does not subscribe": "{0!} 未订阅",
+  "{} and {} more": "{0} 及另外 {1} 个成员",
+  "{} more subscriptions": "另有 {0} 种订阅",
+  "{} queues that are not listed": "另有 {0} 个队列未列出",
+  "it was dropped": "消息已被丢弃",
+  "it may have been dropped": "消息可能已被丢弃",
+  "it may be dropped or left waiting": "消息可能被丢弃或无人消费",
+  "{} later gaps are not shown": "此后还有 {0} 处记录缺失未显示",
+  "Only {} of the group's {} topics were examined.": "该组的 {1} 个主题中只检查了 {0} 个。",
+  "{} of the group's topics were not examined, because you may not read them.":
+    "该组有 {0} 个主题因您没有读权限而未检查。",
+  "The broker is still counting the messages that wait for a retry.":
+    "Broker 仍在统计等待重试的消息。",
+  "The broker's memory budget for counting retries is exhausted.":
+    "Broker 用于统计重试的内存预算已用尽。",
+  "The broker's memory budget for finding stuck queues is exhausted.":
+    "Broker 用于发现卡住队列的内存预算已用尽。",
+  "Not all filters were tested, because the messages are too large.":
+    "消息过大，部分过滤条件未经测试。",
+  "Only the subscriptions of {} members are shown.": "只显示了 {0} 个成员的订阅。",
+  "{} gave no reasons: {}.": "{0} 未给出原因：{1!}。",
+  "Only {} dead-letter topics were searched. Name the group.":
+    "只搜索了 {0} 个死信主题。请指定消费者组。",
+  "Only {} of the clients' traces were read.": "只读取了 {0} 条客户端轨迹。",
   "the topic was deleted": "主题已删除",
   "{}, queue {}, offset {}": "{0}，队列 {1}，位点 {2}",
   "{}, offset {}": "{0}，位点 {1}",

@@ -72,7 +72,9 @@ def merged(context):
     assert visible(browser, searches) == ["Consumer groups with the most lag"]
     browser.screenshot_variants("merged-findings")
     browser.click("Show all 30")
-    browser.sees("Doctor.*" + ".*".join(f"group {g}: [^\n]*\n+gantry dlq list {g}" for g in groups))
+    lines = (", ".join(f"group {group}" for group in groups[n::3]) +
+             f": The group has dead-lettered {n + 1} of its messages.\n" for n in range(3))
+    browser.sees("".join(lines) + "gantry dlq list NAME")
     assert browser.text().count("Raise its readQueueNums") == 1
     browser.screenshot_variants("merged-findings-doctor")
     browser.submit("group team-29", r"Consumer group team-29.*Dead letters\s+3\s")
@@ -86,11 +88,11 @@ def degraded(context):
     group.start()
     first, second = group.followers(group.leader())
     browser = ConsoleBrowser(context, shared(context, names.address))
-    browser.sees(r"broker-a\s+[\d.:]+\s+3 of 3")
+    browser.sees(r"broker-a\s+3 of 3")
     first.kill()
-    browser.sees(r"Degraded broker set.*broker-a\s+[\d.:]+\s+2 of 3", 60)
+    browser.sees(r"Degraded broker set.*broker-a\s+2 of 3", 60)
     assert "2 of 3" in visible(browser, ".badge.warning")
     browser.screenshot_variants("degraded-set")
     second.kill()
-    browser.sees(r"broker-a\s+none\s+1 of 3", 60)
+    browser.sees(r"broker-a\s+1 of 3\s+none", 60)
     browser.assert_no_errors()

@@ -144,7 +144,7 @@ class ConsoleBrowser(Browser):
         """In English and Chinese, wide and narrow. The Chinese page must have no English phrase."""
         def is_loaded():
             return self.evaluate("document.querySelector('td') !== null") and not re.search(
-                "The doctor is examining|正在诊断", self.text())
+                "The doctor is examining|正在诊断|Loading…|加载中", self.text())
 
         for suffix, other, button in (("", "中文", "English"), ("-zh", "English", "中文")):
             until(name, is_loaded, 60)
