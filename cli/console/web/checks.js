@@ -27,14 +27,16 @@ const TITLES = {
     'dead-letters': t`Dead letters`,
     'subscriptions-differ': t`Subscriptions differ`,
     'failing-consumer': t`Failing consumer`,
-    'discarded-transactions': t`Discarded transactions`,
     'throttled': t`Held by a quota`,
     'old-client': t`Old client`,
     'not-examined': t`Not examined`,
     'many-groups': t`Not all groups examined`,
     'limit-reached': t`Partly examined`,
   },
-  pending: { 'open-transactions': t`Open transactions` },
+  pending: {
+    'open-transactions': t`Open transactions`,
+    'discarded-transactions': t`Discarded transactions`,
+  },
   quotas: { 'quota-reached': t`Quota reached` },
   settings: {
     'settings-differ': t`Settings differ`,

@@ -20,8 +20,7 @@ const byKind = findings => merged(findings, ({ severity, check }) => `${severity
 const titleOf = ([{ check }]) => CHECKS.get(check)?.title ?? check;
 const joined = nodes => nodes.flatMap(node => [t`, `, node]).slice(1);
 
-function causeAddress({ check, subjectKind, subjectName, messageId }) {
-  if (messageId) return address('message', messageId);
+function causeAddress({ check, subjectKind, subjectName }) {
   const page = CHECKS.get(check)?.page, own = { group: 'groups', topic: 'topics' }[subjectKind];
   // A topic's settings are on its own page.
   return own && (!page || page === 'settings') ? address(own, subjectName)

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The messages that consumers cannot see yet: timers and open transactions.
-import { asResult, ask } from './api.js';
+// The messages that consumers cannot see: timers, and open or discarded transactions.
+import { asResult, ask, orElse } from './api.js';
 import { ageCell, count, link, messageLink, note, timeCell } from './elements.js';
 import { t } from './language.js';
+import { newest } from './message_sources.js';
 import { table } from './table.js';
 
 function timerTables({ waitingByTopic = {}, next = [], complete = true, error }) {
@@ -35,11 +36,22 @@ const transactionTable = ({ total = 0, transactions = [], error }) => [
   note(total > transactions.length ? t`These are the oldest of ${count(total)} open transactions.` : ''),
 ];
 
-export const pending = () => ({
-  title: t`Timers and transactions`,
-  everyMs: 10_000,
-  async load() {
-    const [timers, transactions] = await Promise.all(['timers', 'transactions'].map(route => ask(route).catch(asResult)));
-    return [...transactionTable(transactions), ...timerTables(timers)];
-  },
-});
+const discardedTable = ({ rows = [], more, error }) => table(t`Discarded transactions`, rows, {
+  [t`Discarded`]: row => timeCell(row.storedMs),
+  [t`Topic`]: row => link('topics', row.properties.REAL_TOPIC),
+  [t`Producer group`]: row => row.properties.PGROUP,
+  [t`Keys`]: row => row.keys,
+  [t`Message`]: row => messageLink({ id: row.id, topic: row.properties.REAL_TOPIC }),
+}, { error, more, empty: t`No transaction was discarded.` });
+
+export function pending() {
+  // A broker creates this topic when it first discards a transaction.
+  const readDiscarded = newest('TRANS_CHECK_MAX_TIME_TOPIC');
+  async function load() {
+    const [timers, open, discarded] = await Promise.all(
+      [ask('timers'), ask('transactions'), readDiscarded().catch(orElse({}))]
+        .map(response => response.catch(asResult)));
+    return [...transactionTable(open), discardedTable(discarded), ...timerTables(timers)];
+  }
+  return { title: t`Timers and transactions`, everyMs: 10_000, load };
+}

@@ -105,12 +105,10 @@ export const ZH_SERVER = {
     "在消费者的日志中查找错误：gantry group describe {0}",
   "An ordered queue of topic {} is blocked by a message that its consumer fails or does not finish: {}.":
     "主题 {0} 的一个顺序队列被消费失败或未完成的消息阻塞：{1!}。",
-  "The quota of {} limits the group.{}": "该组受到{0!} 的配额限制。{1}",
-  // The first two values are the quota's kind and name, and the third is one of the next entries.
-  "The quota of {} {} {}: {}={}.": "{0!} {1} 的配额正在{2!}：{3}={4}。",
-  "delays sends": "延迟发送",
-  "rejects sends": "拒绝发送",
-  "rejects requests": "拒绝请求",
+  "The quota of {} limits the group.": "该组受到{0!} 的配额限制。",
+  "The quota of {} delays sends: {}={}.": "{0!} 的配额正在延迟发送：{1}={2}。",
+  "The quota of {} rejects sends: {}={}.": "{0!} 的配额正在拒绝发送：{1}={2}。",
+  "The quota of {} rejects requests: {}={}.": "{0!} 的配额正在拒绝请求：{1}={2}。",
   "Reduce the load, or raise the limit that gantry quota list shows.":
     "降低负载，或调高 gantry quota list 显示的限制。",
   "Producer group {} leaves transactions open, so no consumer gets their messages. Open: {}. The oldest has waited for {}.":
