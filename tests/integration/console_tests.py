@@ -65,7 +65,8 @@ def demo(context):
 
 # Page: what the demo shows on it.
 DEMO_PAGES = {
-    "overview": r"Findings(?=.*group demo-billing)(?=.*group demo-couriers)(?=.*group demo-invoices)",
+    "overview": r"Findings(?=.*group demo-billing)(?=.*group demo-couriers)(?=.*group demo-invoices)"
+                r".*1 of 1",
     "groups/demo-invoices": r"stuck.*broker-a:3(\s+[\d,]+){4}\s+demo@demo-invoices",
     "groups/demo-couriers": r"filter matches nothing.*TAG\s+Express",
     "groups/demo-archive": r"Held by a quota\s+group demo-archive.*throttled.*Messages received per second: 5",
@@ -275,6 +276,14 @@ def with_users(context):
     browser.choose("a", "Log out")
     browser.sees("Read-only.*Password")
     assert browser.evaluate("sessionStorage.length") == 0
+    as_admin("group", "create", "team")
+    as_admin("group", "reset-offset", "team", "--topic", "hers", "--to", "earliest", "--yes")
+    as_admin("acl", "allow", "alice", "get", "Group:team")
+    browser.fill(user=ALICE[0], password=ALICE[1])
+    browser.choose("form button")
+    browser.sees("Logged in as alice")
+    browser.go("groups/team")
+    browser.sees(r"Consumer group team.*no consumer\s+hers.*1 waiting")
     browser.assert_no_errors()
 
     # These would be enough to lock the console's address out, even if a new minute begins in between.

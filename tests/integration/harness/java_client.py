@@ -11,10 +11,10 @@ from harness.runner import Skip
 DRAIN_SECONDS = 60  # the program waits so long for what was acknowledged to come
 
 
-def class_path():
+def class_path(folders=("common", "v5")):
     """Fetches and compiles what is missing: call it before the test has a network of its own."""
     try:
-        return install.java_classes("java5", ["common", "v5"])
+        return install.java_classes("java5", folders)
     except (install.InstallError, OSError) as error:
         raise Skip(f"no Java client: {str(error).splitlines()[0]}") from error
 

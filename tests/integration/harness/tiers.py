@@ -23,6 +23,7 @@ HEAVY = (
     "limits.locks-and-open-transactions-in-all", "limits.new-topics-share-open-files", "limits.offsets-of-lite-topics",
     "limits.pulls-of-a-backlog-with-large-filters", "limits.pulls-that-wait-for-room", "limits.rates-and-counters",
     "limits.registrations-at-a-nameserver", "limits.scrapes-of-many-groups", "limits.tables-of-a-nameserver",
+    "console.java-*",
     "console.browser-lists-ten-thousand-topics", "tier.a-small-broker-*", "dedup.client-*", "quota.client-*",
     "access.imported-users-have-the-rights-*", "external.java-client-*", "limits.reports-of-consumers",
     "limits.grpc-requests-that-never-end", "limits.many-topics-keep-their-routes", "limits.grpc-heartbeats-of-*",
