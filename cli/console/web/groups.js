@@ -2,7 +2,9 @@
 // The list of consumer groups, and one group with the reasons for its lag.
 import { asResult, ask, occasionally, orElse } from './api.js';
 import { LetterSelection, deadLetterTopic } from './dead_letters.js';
-import { age, count, element, link, note, prose, queueName, timeCell, toggle, toolbar } from './elements.js';
+import {
+  age, count, element, link, note, prose, queueName, timeCell, toggle, toolbar,
+} from './elements.js';
 import { exportButtons } from './export.js';
 import { action } from './forms.js';
 import { causes, commonSubscriptions } from './group_causes.js';

@@ -23,6 +23,10 @@ class Stage:
     def gantry(self, *words, **options):
         return json.loads(gantry(self.namesrv, "--json", *words, **options).stdout)
 
+    def offsets(self, group, topic):
+        queues = self.gantry("group", "lag", group, "-t", topic)["queues"]
+        return [queue["consumerOffset"] for queue in queues]
+
     def await_finding(self, check):
         def is_found():
             return any(one["check"] == check
@@ -45,10 +49,6 @@ def subscriptions(context):
         return {queue["queue"]: queue.get("owner", "").split("@")[-1]
                 for queue in queues if queue["topic"] == "parcels"}
 
-    def is_consumed():
-        return all(queue["consumerOffset"] == 2 for queue in
-                   stage.gantry("group", "lag", "shipping", "-t", "parcels")["queues"])
-
     stage = Stage(context, "parcels", 2)
     java, browser = stage.java, stage.browser
     java.run("consume old shipping parcels domestic concurrent")
@@ -58,7 +58,8 @@ def subscriptions(context):
     keys = [f"{tag}-{n}" for tag in ("domestic", "abroad") for n in range(2)]
     for key in keys:
         java.run(f"send parcels {key.split('-')[0]} {key}")
-    until("the offsets to pass all messages", is_consumed, 120)
+    until("the offsets to pass all messages",
+          lambda: stage.offsets("shipping", "parcels") == [2, 2], 120)
     dropped = min(set(keys) - java.received("old") - java.received("new"))
 
     stage.await_finding("subscriptions-differ")
@@ -93,9 +94,8 @@ def failing(context):
     for n in range(30):
         java.run(f"send orders paid order-{n}")
     for group in ("billing", "shipping"):
-        until(f"the offsets of {group}", lambda g=group: [
-            queue["consumerOffset"] for queue in
-            stage.gantry("group", "lag", g, "-t", "orders")["queues"]] == [15, 15], 120)
+        until(f"the offsets of {group}",
+              lambda g=group: stage.offsets(g, "orders") == [15, 15], 120)
 
     stage.await_finding("failing-consumer")
     stage.follow("Failing consumer", "group billing", "Its consumers fail", "failing")
