@@ -2,7 +2,6 @@
 """The console in a real browser, and the demo. With GANTRY_UPDATE_DOCS=1, the tests take the pictures in docs/images."""
 import base64
 import json
-import re
 import ssl
 
 from access_tests import ADMIN, ALICE, FIRST_USER, call
@@ -66,14 +65,15 @@ def demo(context):
 
 # Page: what the demo shows on it.
 DEMO_PAGES = {
-    "overview": r"Findings(?=.*group demo-billing)(?=.*group demo-couriers)(?=.*group demo-invoices)",
+    "overview": r"Findings(?=.*group demo-billing)(?=.*group demo-couriers)(?=.*group demo-invoices)"
+                r".*1 of 1",
     "groups/demo-invoices": r"stuck.*broker-a:3(\s+[\d,]+){4}\s+demo@demo-invoices",
     "groups/demo-couriers": r"filter matches nothing.*TAG\s+Express",
     "groups/demo-archive": r"Held by a quota\s+group demo-archive.*throttled.*Messages received per second: 5",
     "groups/demo-billing": "dead letters.*expired.*Resend all",
     "message/order-7/demo-orders": r"demo-couriers\s+filtered out.*Timeline.*demo@demo-billing.*dead-lettered.*expired",
     "search/demo-orders/expired/amount > 0///1000": "Matches: [1-9].*order-7",
-    "pending": r"demo-payments\s+\w+\s+demo-checkout.*Timers due next.*demo-reminders",
+    "pending": r"demo-payments\s+demo-checkout.*Timers due next.*demo-reminders",
     "producers": r"demo-shop\s+demo@shop",
     "tier": r"broker-a\s+ok.*MiB\s+[1-9]\d*\t.*demo-bucket",
     "settings": r"aclEnable\s+false",
@@ -117,11 +117,12 @@ def every_page(context):
     for page in DEMO_PAGES:
         browser.go(page)
         until(page, lambda: browser.evaluate("document.querySelector('td') !== null") and "正在诊断" not in browser.text())
-        english = re.findall(r"(?<![\w-])[A-Za-z]+ [a-z]+ .*", re.sub(r"gantry [ -~]+", "", browser.text()))
+        english = browser.english_phrases()
         assert not english, (page, english)
         look_at(page, "-zh")
     browser.screen(390, 844, "light")
     browser.submit("菜单", "分层存储")
+    browser.screenshot("menu-zh-phone")
     browser.submit("English", "Log out")
     browser.assert_no_errors()
 
@@ -164,7 +165,7 @@ def messages(context):
     browser.press(f"{TAB}{TAB}a/b{ENTER}")
     browser.sees("Found by key.*9007199254740993")
     assert "markup" not in browser.text()
-    browser.press(14 * TAB + ENTER)  # the form, the search, the table and its six headings
+    browser.press(13 * TAB + ENTER)  # the form, the table and its six headings
     browser.sees(r'\{\n  "n": 9007199254740993,\n  "s": "a, b"\n\}.*sent\s+the-senders')
     browser.press(ESCAPE)
     until("the message to close", lambda: "the-senders" not in browser.text())
@@ -275,6 +276,14 @@ def with_users(context):
     browser.choose("a", "Log out")
     browser.sees("Read-only.*Password")
     assert browser.evaluate("sessionStorage.length") == 0
+    as_admin("group", "create", "team")
+    as_admin("group", "reset-offset", "team", "--topic", "hers", "--to", "earliest", "--yes")
+    as_admin("acl", "allow", "alice", "get", "Group:team")
+    browser.fill(user=ALICE[0], password=ALICE[1])
+    browser.choose("form button")
+    browser.sees("Logged in as alice")
+    browser.go("groups/team")
+    browser.sees(r"Consumer group team.*no consumer\s+hers.*1 waiting")
     browser.assert_no_errors()
 
     # These would be enough to lock the console's address out, even if a new minute begins in between.

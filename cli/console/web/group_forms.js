@@ -5,14 +5,16 @@ import { address } from './elements.js';
 import { confirmByName, edited, input, lines, openForm, select, textarea } from './forms.js';
 import { t, translated } from './language.js';
 
-export const deliveryOf = config => config.consumeOrderly ? 'fifo' : 'concurrent';
+const deliveryOf = config => config.consumeOrderly ? 'fifo' : 'concurrent';
 
 const settingsFields = config => [
   input(t`Maximum redeliveries`, 'retries', {
     type: 'number', min: 0, required: true, value: config.retryMaxTimes,
     hint: t`After these, a message moves to the dead-letter topic. A consumer can set its own limit.`,
   }),
-  select(t`Delivery`, 'delivery', ['concurrent', 'fifo'].map(name => [name, translated(name)]), { value: deliveryOf(config), hint: t`Applies to gRPC consumers.` }),
+  select(t`Delivery to gRPC consumers`, 'delivery',
+    ['concurrent', 'fifo'].map(name => [name, translated(name)]),
+    { value: deliveryOf(config), hint: t`Remoting consumers choose their own order.` }),
   textarea(t`Attributes to set`, 'attribute', { hint: t`One key=value per line. Other attributes keep their values.` }),
 ];
 
