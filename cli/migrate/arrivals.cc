@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "cli/common/wait.h"
+#include "cli/migrate/holdings.h"
 #include "client/messages_left.h"
 #include "protocol/consumer_running_info.h"
 #include "protocol/request_fields.h"
@@ -71,6 +72,8 @@ class ArrivalSurvey {
 
   // A gRPC producer is in one group for each of its topics, which has the topic's name.
   Result<void> check_producers(Absences& absences) {
+    const std::string_view kind = Holding{Holding::Kind::kProxyClients}.kind_name();
+    if (migration_.ignores(NameKind::kHolding, kind)) return {};
     for (const MigrationSet& source : migration_.sources) {
       const auto at_source = migration_.grpc_producers(source);
       if (!at_source) return std::unexpected(at_source.error());
@@ -79,11 +82,10 @@ class ArrivalSurvey {
         auto at_target = migration_.grpc_producers(target);
         if (!at_target) return std::unexpected(at_target.error());
         for (const auto& [topic, id] : *at_source) {
-          if (!is_read_at(target, topic) || at_target->contains({topic, id}) ||
-              migration_.ignores(NameKind::kGroup, topic))
-            continue;
-          absences[ignore_option(NameKind::kGroup, topic)] = fmt::format(
-              "producers of {}: {} is not connected to {}{}", topic, id, target.name, kProxyAdvice);
+          if (!is_read_at(target, topic) || at_target->contains({topic, id})) continue;
+          absences[ignore_option(NameKind::kHolding, kind)] = fmt::format(
+              "producers of {}: {} is not connected to {}, so all its sends would fail{}", topic,
+              id, target.name, kProxyAdvice);
         }
       }
     }
@@ -214,7 +216,7 @@ Result<void> require_arrivals(Migration& migration, const client::Names& topics,
   if (!absences) return std::unexpected(absences.error());
   if (absences->empty()) return {};
   return migration_refused(fmt::format(
-      "these clients have not reached the new brokers: {}. Fix them, or go on with {}",
+      "these clients have not reached the new brokers: {}. Fix them, or leave them behind with {}",
       fmt::join(std::views::values(*absences), "; "), fmt::join(std::views::keys(*absences), " ")));
 }
 

@@ -36,15 +36,14 @@ Result<void> check_target_settings(const Migration& migration) {
 }
 
 // The targets together get as many queues as the sources, so that every consumer keeps one.
-protocol::TopicConfig read_only_copy(const Migration& migration, protocol::TopicConfig topic,
-                                     const SlowTopics& slow) {
+protocol::TopicConfig closed_copy(const Migration& migration, protocol::TopicConfig topic,
+                                  const SlowTopics& slow) {
   std::int32_t total = 0, most = 1;
   for (const MigrationSet& source : migration.sources) {
     const auto found = source.topics.find(topic.topic_name);
     if (found == source.topics.end()) continue;
     total += found->second.write_queue_nums;
     most = std::max(most, found->second.write_queue_nums);
-    topic.perm |= found->second.perm;
   }
   if (const auto found = slow.find(topic.topic_name); found != slow.end())
     total = queues_beside_old_ones(total, found->second);
@@ -52,7 +51,7 @@ protocol::TopicConfig read_only_copy(const Migration& migration, protocol::Topic
   // In a priority topic, the queues are the priorities.
   const std::int32_t share = topic.message_type() == "PRIORITY" ? 0 : (total + sets - 1) / sets;
   topic.read_queue_nums = topic.write_queue_nums = std::max(most, share);
-  topic.perm &= protocol::kPermRead;
+  topic.perm = 0;
   return topic;
 }
 
@@ -87,19 +86,15 @@ std::optional<protocol::TopicConfig> planned_copy(const Migration& migration,
   const protocol::TopicConfig* const earlier = target.find_topic(name);
   // Going back restores the former layout, in which not every broker has every topic.
   const auto has_it = [&](const MigrationSet& set) { return set.topics.contains(name); };
-  if (migration.options.is_back && std::ranges::any_of(migration.targets, has_it)) {
-    if (earlier == nullptr || !is_closed(*earlier) || !is_writable(topic) || !is_readable(topic))
-      return std::nullopt;
-    protocol::TopicConfig reopened = *earlier;
-    reopened.perm = protocol::kPermRead;
-    return reopened;
-  }
-  protocol::TopicConfig copy = read_only_copy(migration, topic, slow);
+  if (migration.options.is_back && std::ranges::any_of(migration.targets, has_it))
+    return std::nullopt;
+  protocol::TopicConfig copy = closed_copy(migration, topic, slow);
   if (earlier == nullptr) return copy;
   // An earlier copy follows its source until the switch.
   if (!is_writable(topic) || is_writable(*earlier) || is_held(*earlier)) return std::nullopt;
   copy.read_queue_nums = copy.write_queue_nums =
       std::max(copy.read_queue_nums, earlier->read_queue_nums);
+  copy.perm = earlier->perm;
   copy.attributes.insert(earlier->attributes.begin(), earlier->attributes.end());
   return copy == *earlier ? std::nullopt : std::optional(copy);
 }

@@ -202,8 +202,9 @@ std::string Holding::remedy(bool is_back) const {
     case Kind::kLag:
       return remedy_for_lag(*this, step);
     case Kind::kDeadLetters:
-      return fmt::format("after the switch, run `gantry dlq resend {} --limit {}`, then add {}",
-                         topic.substr(protocol::kDlqTopicPrefix.size()), count, ignore_topic);
+      return fmt::format(
+          "after the switch, run `gantry dlq resend {} --queue {}:0 --limit {}`, then add {}",
+          topic.substr(protocol::kDlqTopicPrefix.size()), broker, count, ignore_topic);
     case Kind::kBroadcast:
       return fmt::format("check that the consumers of {} have caught up, then add {}", group,
                          ignore_option(NameKind::kHolding, kind_name()));
@@ -245,7 +246,7 @@ Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
   if (groups.empty() && !is_broadcast) groups.emplace();
   for (const std::string& group : groups) {
     holdings.add({kind, client::count_unconsumed(set, topic, group, *queues), topic, group,
-                  obstacle_of(set, topic, group)});
+                  obstacle_of(set, topic, group), set.name});
   }
   return {};
 }

@@ -41,6 +41,7 @@ struct Holding {
   std::int64_t count = 0;
   std::string topic{}, group{};
   Obstacle obstacle = Obstacle::kNone;
+  std::string broker{};  // only of the kinds that are a topic's messages
 
   std::string_view kind_name() const { return kKindNames[static_cast<std::size_t>(kind)]; }
   bool is_ignored(const IgnoredNames& ignored) const;

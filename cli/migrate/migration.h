@@ -80,7 +80,8 @@ inline bool is_writable(const protocol::TopicConfig& topic) {
 inline bool is_readable(const protocol::TopicConfig& topic) {
   return (topic.perm & protocol::kPermRead) != 0;
 }
-// A drained topic has no permission, so that consumers leave its queues.
+// A topic has no permission before its switch on a target, and once drained on a source. Consumers
+// would otherwise spend their share, or their long polls, on queues that get nothing.
 inline bool is_closed(const protocol::TopicConfig& topic) { return topic.perm == 0; }
 // While an ordered topic moves, its target has the permission "inherit" instead of "read".
 inline bool is_held(const protocol::TopicConfig& topic) {

@@ -84,7 +84,7 @@ std::string next_for_brokers(const Migration& migration, const SourceStatus& sta
   if (status.needs_switch) return step;
   if (!absences.empty()) return "bring the clients that have not arrived to the new brokers.";
   if (!status.is_drained && status.has_topic_to_close)
-    return step + ", which closes the drained topics so that all consumers get new queues.";
+    return step + ", which closes the drained topics, so that consumers leave their old queues.";
   if (!status.remedies.empty()) return "resolve the holdings that waiting does not clear.";
   if (!status.is_drained) return "wait for the brokers to drain.";
   if (std::ranges::all_of(migration.sources, &MigrationSet::is_retired))

@@ -26,14 +26,14 @@ SlowTopics shared_topics(const Migration& migration) {
   return shared;
 }
 
-client::Names open_shared_topics(const Migration& migration, const MigrationSet& source) {
-  const client::Names moved = moved_topics(migration);
-  client::Names open;
-  for (const auto& [topic, consumers] : shared_topics(migration)) {
+// The topics that have moved, and whose groups still read them on the source.
+client::Names open_topics(const Migration& migration, const MigrationSet& source) {
+  client::Names open = moved_topics(migration);
+  std::erase_if(open, [&](const std::string& topic) {
     const protocol::TopicConfig* const config = source.find_topic(topic);
-    if (config != nullptr && config->perm == protocol::kPermRead && moved.contains(topic))
-      open.insert(topic);
-  }
+    return config == nullptr || config->perm != protocol::kPermRead ||
+           client::groups_of(migration.source_tables(), topic).empty();
+  });
   return open;
 }
 
@@ -135,7 +135,7 @@ Result<SlowTopics> find_slow_topics(const Migration& migration) {
 
 bool has_topic_to_close(const Migration& migration, const MigrationSet& source,
                         const Holdings& holdings) {
-  const client::Names open = open_shared_topics(migration, source);
+  const client::Names open = open_topics(migration, source);
   if (open.empty()) return false;
   const AwaitedTopics awaited = find_awaited_topics(migration, source, holdings);
   return std::ranges::any_of(open, [&](const std::string& topic) {
@@ -150,7 +150,7 @@ Result<void> close_drained_topics(Migration& migration,
   for (MigrationSet& source : migration.sources) {
     GANTRY_TRY(migration.refresh_offsets(source));
     GANTRY_TRY(reopen_if_needed(migration, source));
-    for (const std::string& topic : open_shared_topics(migration, source)) draining[&source][topic];
+    for (const std::string& topic : open_topics(migration, source)) draining[&source][topic];
   }
   const auto left = switched + migration.options.settle - std::chrono::steady_clock::now();
   if (!draining.empty() && left.count() > 0) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the load spread over a group's consumers while a topic has old and new queues. Clients
 // share queues out in blocks, so a consumer could get only old queues, which receive nothing more.
-// A drained topic is therefore closed on the sources. A topic that will drain slowly gets so many
-// new queues that every block has some.
+// gRPC consumers poll the queues in turn, and wait at each old one. A drained topic is therefore
+// closed on the sources. A topic that will drain slowly gets so many new queues that every block
+// has some.
 #pragma once
 
 #include <chrono>

@@ -17,7 +17,7 @@ Result<client::Names> user_names(const Migration& migration);
 // Fails if a target's settings would break clients or weaken access control, or if it cannot take
 // a group or a topic. Changes nothing.
 Result<void> check_copy(const Migration& migration);
-// Creates everything that the targets lack, users included. New topics are read-only.
+// Creates everything that the targets lack, users included. New topics are closed.
 Result<void> copy_metadata(Migration& migration);
 
 // Topics that have yet to move, each with the evidence.

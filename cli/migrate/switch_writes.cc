@@ -291,6 +291,35 @@ client::Names topics_to_move(const Migration& migration) {
   return topics;
 }
 
+// Makes the new queues readable, and closes them again unless all clients reach them. Of a topic
+// whose order is kept, only the set that will take its sends is opened.
+Result<void> open_for_consumers(Migration& migration, const client::Names& moving,
+                                const OrderedTopics& kept) {
+  std::vector<TopicPart> opened;
+  for (const std::string& topic : moving) {
+    const auto sources = topic_parts(migration, migration.sources, topic);
+    if (std::ranges::none_of(sources, is_readable,
+                             [](const TopicPart& part) { return part.config; }))
+      continue;
+    for (TopicPart& part : topic_parts(migration, migration.targets, topic)) {
+      if (!is_closed(part.config) ||
+          (kept.contains(topic) && &part.config != &ordered_target(migration, topic).config))
+        continue;
+      GANTRY_TRY(part.set_permission(kPermRead));
+      opened.push_back(part);
+    }
+  }
+  // A client refreshes its routes, and only then sends a heartbeat to the new brokers.
+  auto arrived = require_arrivals(migration, moving, 2 * migration.options.settle);
+  for (std::size_t i = 0; !arrived && i < opened.size(); ++i) {
+    if (const auto closed = opened[i].set_permission(0); !closed) {
+      migration.context.warn("some new queues stay readable: " + closed.error().message);
+      break;
+    }
+  }
+  return arrived;
+}
+
 }  // namespace
 
 Result<void> switch_writes(Migration& migration) {
@@ -308,9 +337,7 @@ Result<void> switch_writes(Migration& migration) {
   for (const MigrationSet& target : migration.targets) {
     if (target.is_retired()) GANTRY_TRY(migration.set_retired(target, false));
   }
-  // A client refreshes its routes, and only then sends a heartbeat to the new brokers.
-  if (!moving.empty())
-    GANTRY_TRY(require_arrivals(migration, moving, 2 * migration.options.settle));
+  if (!moving.empty()) GANTRY_TRY(open_for_consumers(migration, moving, kept));
   for (const auto& [topic, evidence] : order->ordered) moving.insert(topic);
   for (const std::string& topic : moving) {
     if (!kept.contains(topic)) GANTRY_TRY(move_at_once(migration, topic));

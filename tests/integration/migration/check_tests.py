@@ -35,13 +35,15 @@ def arrivals(context):
     assert "no consumers and no offsets: cache" in refusal(old, "switch")
     assert permissions(old, "orders") == {"old-a": 6}
     assert "these groups broadcast, or may: cache" in old.tool("migrate", "copy").stderr
+    assert permissions(old, "orders") == {"old-a": 6, "new-a": 0}
     switch = ("switch", "--ignore=group:cache")
     assert "group billing: billing@1 is not connected to new-a" in refusal(old, *switch)
     billing.join(new.connect()).pull(0)
     assert "no consumer reads 1 of the 2 queues of orders on new-a" in refusal(old, *switch)
-    assert permissions(old, "orders") == {"old-a": 6, "new-a": 4}
+    assert permissions(old, "orders") == {"old-a": 6, "new-a": 0}
     billing.pull(1)
-    old.tool("migrate", *switch)
+    old.tool("migrate", *switch, "--settle=1s")
+    assert permissions(old, "orders") == {"old-a": 0, "new-a": 6}
 
     # The connection to the new set breaks, and the stopped group misses a message.
     billing.connection.close()
@@ -67,7 +69,7 @@ def ordered(context):
             send(client, topic)
         commit(client, "live", "accounts", 1)
         commit(client, "forgotten", "accounts", 0)
-    new = old.add_gantry("new-a")
+    new = [old.add_gantry(name) for name in ("new-a", "new-b")]
     silent = WireConsumer("silent", "plain", "CONSUME_PASSIVELY").join(old.connect())
     switch = ("switch", "--keep-order", "--ordered=accounts")
     assert "plain (group silent does not say whether it consumes in order)" in refusal(old, *switch)
@@ -76,10 +78,12 @@ def ordered(context):
     assert permissions(old, "accounts") == permissions(old, "plain") == {"old-a": 6}
 
     old.tool("migrate", "copy")
-    silent.join(new.connect()).pull(0)
+    for broker in new:
+        silent.join(broker.connect()).pull(0)
     old.tool("migrate", *switch, "--ignore=forgotten", "--settle=1s")
-    for topic in ("accounts", "plain"):
-        until(topic, lambda topic=topic: permissions(old, topic) == {"old-a": 4, "new-a": 6})
+    until("the plain topic", lambda: permissions(old, "plain") == {"old-a": 4, "new-a": 6, "new-b": 6})
+    # No consumer of the ordered topic gets queues that stay empty.
+    until("the ordered topic", lambda: sorted(permissions(old, "accounts").values()) == [0, 0, 6])
 
 
 @test("migrate.the-manuals-transcript")
@@ -164,5 +168,5 @@ def local_proxy(context):
     said = refusal(old, "switch")
     assert "group billing" in said and "producers of orders" in said and "--enable-proxy" in said, said
     assert permissions(old, "orders")["old-a"] == 6
-    old.tool("migrate", "switch", "--settle=1s", "--ignore=billing", "--ignore=group:orders")
+    old.tool("migrate", "switch", "--settle=1s", "--ignore=billing", "--ignore=proxy-clients")
     assert "proxy-clients" in [holding["kind"] for holding in old.status()["brokers"]["old-a"]]

@@ -151,4 +151,4 @@ class WireConsumer:
             place = {"consumerGroup": self.group, "topic": self.topic, "queueId": str(queue), "queueOffset": "0"}
             rest = {"maxMsgNums": "1", "sysFlag": "4", "commitOffset": "0", "suspendTimeoutMillis": "0", "subVersion": "0"}
             answer = self.connection.call(request_codes.PULL_MESSAGE, place | rest | {"subscription": "*"})
-            assert answer.code in (0, 19), answer
+            assert answer.code in (0, 16, 19), answer  # 16: the topic is still closed
