@@ -11,7 +11,14 @@
 namespace gantry::broker {
 namespace {
 
-constexpr std::int32_t kFirstLevel = 1;  // the shortest retry delay
+// The shortest delay level that outlasts the lease, or else the longest.
+std::int32_t level_after(const MessagingContext& context, const state::PopLease& lease) {
+  const auto& levels = context.storage.delay_levels();
+  const std::int64_t left_ms = lease.visible_ms - context.storage.store_time().passed_ms();
+  std::int32_t level = 1;
+  while (level < levels.max_level() && levels.delay_ms(level) < left_ms) ++level;
+  return level;
+}
 
 // Whether the group subscribes to %RETRY%<group>. Clients that support both pull and POP do so.
 bool reads_retry_topic(const MessagingContext& context, const ClientManager& clients,
@@ -35,8 +42,8 @@ bool is_consumed_in_order(const MessagingContext& context, const state::QueueKey
 
 }  // namespace
 
-void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position, std::int32_t returns,
-                              WhenDone done) {
+void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position,
+                              const state::PopLease& lease, WhenDone done) {
   note_rare<"retention reaches a leased message">();
   const bool is_light = protocol::has_light_prefix(of.topic);
   if (is_consumed_in_order(context_, of) ||
@@ -45,10 +52,10 @@ void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position, s
   }
   SendBackRequest message{.group = of.group,
                           .position = position,
-                          .delay_level = kFirstLevel,
+                          .delay_level = level_after(context_, lease),
                           .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
                           .relocates = true,
-                          .returns = returns,
+                          .returns = lease.returns,
                           .light_queue = is_light ? of.topic : std::string()};
   const std::string_view topic = protocol::popped_topic(of.group, of.topic);
   if (!reads_retry_topic(context_, clients_, of.group) && !protocol::is_retry_topic(topic)) {

@@ -136,7 +136,7 @@ void LiteLeases::go_on(Round round) {
     go_on_later(std::move(round));
   });
   if (is_gone) return pops_.ack({{next.of, {delivery}}}, std::move(then), PopService::By::kBroker);
-  relocator_.relocate(next.of, record->position, lease->returns,
+  relocator_.relocate(next.of, record->position, *lease,
                       lifetime_.guard([this, of = next.of, delivery,
                                        then = std::move(then)](Verdict verdict) mutable {
                         if (!verdict) return then(std::move(verdict));

@@ -286,6 +286,7 @@ void PopService::execute(HeldPop pop) {
     if (pop->request.only_asks) return fetch(std::move(pop), *found.missing);
     // First commit the offset past the filtered-out messages. Otherwise the next read would scan
     // them again, and might have to load them again too.
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the callback owns its captures
     return note_progress(std::move(found.gone), std::move(batch),
                          [this, pop = std::move(pop), missing = *found.missing]() mutable {
                            fetch(std::move(pop), std::move(missing));

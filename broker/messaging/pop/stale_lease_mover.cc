@@ -56,14 +56,13 @@ bool StaleLeaseMover::visit_old(LogPosition limit, std::int64_t span,
       const bool far_behind = spans || offset < overdue;
       if (!go_on || (!far_behind && limit == LogPosition(0))) return;
       if (offset < bounds.local_min) {
-        if (far_behind && offset >= bounds.min)
-          go_on = visit(StaleLease{of, offset, {}, lease.returns});
+        if (far_behind && offset >= bounds.min) go_on = visit(StaleLease{of, offset, {}});
         continue;
       }
       const auto entry = queue->at(offset);
       if (!entry || entry->blank()) continue;
       if (!far_behind && entry->position >= limit) return;
-      go_on = visit(StaleLease{of, offset, entry->position, lease.returns});
+      go_on = visit(StaleLease{of, offset, entry->position});
     }
   };
   return context_.storage.state().pops().tree().walk(
@@ -96,7 +95,7 @@ bool StaleLeaseMover::find_before(const std::string& topic, const state::TopicSt
       if (window == nullptr) continue;
       for (const auto& [offset, lease] : window->leases()) {
         if (offset >= first) break;
-        round.left.push_back({{group, topic, id}, offset, {}, lease.returns});
+        round.left.push_back({{group, topic, id}, offset, {}});
         if (round.left.size() == kLeaseMovesAtOnce) return true;
       }
     }
@@ -186,14 +185,15 @@ void StaleLeaseMover::locate(Round round, WhenMoved done) {
 
 // Moves the remaining messages to the retry topic, one at a time and in order.
 void StaleLeaseMover::move(Round round, WhenMoved done) {
-  std::erase_if(round.left,
-                [&](const StaleLease& l) { return round.stuck_groups.contains(l.of.group); });
+  std::erase_if(round.left, [&](const StaleLease& stale) {
+    return round.stuck_groups.contains(stale.of.group) || lease_of(stale) == nullptr;
+  });
   if (round.left.empty()) return done(std::move(round));
   if (!round.left.front().position) return locate(std::move(round), std::move(done));
   const StaleLease one = std::move(round.left.front());
   round.left.erase(round.left.begin());
   relocator_.relocate(
-      one.of, *one.position, one.returns,
+      one.of, *one.position, *lease_of(one),
       lifetime_.guard([this, one, round = std::move(round),
                        done = std::move(done)](const Verdict& verdict) mutable {
         if (verdict) return ack(one, std::move(round), std::move(done));

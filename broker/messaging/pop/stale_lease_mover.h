@@ -44,7 +44,6 @@ class StaleLeaseMover final : public RetentionHold {
     state::QueueKey of;
     QueueOffset offset;
     std::optional<LogPosition> position;  // nullopt until locate() has looked it up
-    std::int32_t returns = 0;
   };
   // One pass that moves unacknowledged messages to retry topics. After a failed move, the message's
   // group joins `stuck_groups` and is skipped, so that it cannot block other groups.

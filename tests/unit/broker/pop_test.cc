@@ -274,6 +274,22 @@ TEST_F(PopTest, BeforeALogFileGoesItsMessagesMoveToTheRetryTopic) {
   EXPECT_THAT(found, ElementsAre("kept"));
 }
 
+TEST_F(PopTest, AMessageThatMovesDuringItsLeaseWaitsAsADelayedOne) {
+  rig_.config.message_delay_level = "1s 30s 2m 1h";
+  start();
+  rig_.send("T", "kept");
+  for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
+  EXPECT_THAT(popped({{"maxMsgNums", "1"}, {"invisibleTime", "360090000"}}), ElementsAre("kept"));
+  rig_.clock.move(100h);  // 90 s of the lease are left
+  EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  ASSERT_TRUE(rig_.eventually([&] { return committed() > 0; }));
+  const Fields third_level = {{"topic", "SCHEDULE_TOPIC_XXXX"}, {"queueId", "2"}};
+  EXPECT_EQ(rig_.call(RequestCode::kGetMaxOffset, third_level).find("offset"), "1");
+  rig_.clock.move(3min);
+  rig_.restart();  // the clock does not move timers
+  EXPECT_TRUE(rig_.eventually([&] { return std::ranges::count(popped(), "kept") > 0; }));
+}
+
 TEST_F(PopTest, AfterADayWithoutAnAcknowledgementAMessageMovesUnlessOrderMatters) {
   start();
   for (const char* body : {"old", "young"}) rig_.send("T", body);

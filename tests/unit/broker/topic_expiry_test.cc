@@ -152,6 +152,9 @@ TEST_F(TopicExpiryTest, AnUnacknowledgedPopIsRetriedInsteadOfExpiring) {
   offload();
   rig.clock.move(2h);
   ASSERT_TRUE(begins_at("short", "1"));
+  EXPECT_THAT(pop(), ElementsAre()) << "the lease has not ended";
+  rig.clock.move(3h);  // beyond the longest delay level
+  rig.restart();       // the clock does not move timers
   EXPECT_TRUE(rig.eventually([&] { return pop() == std::vector<std::string>{"leased"}; }));
   EXPECT_TRUE(
       rig.eventually([&] { return pop("%LMQ%door") == std::vector<std::string>{"leased"}; }));
