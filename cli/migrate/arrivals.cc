@@ -63,6 +63,8 @@ class ArrivalSurvey {
         std::ranges::set_difference(all, connected[target.name],
                                     std::back_inserter(facts.unconnected));
         GANTRY_TRY(add_progress(target, group, facts));
+        if (!target.is_gantry && !absence_of(facts))
+          add_reported_readers(target, group, all, facts);
         if (broadcasts && !absence_of(facts)) add_own_offsets(target, group, all, facts);
         if (auto absence = absence_of(facts)) return absence;
       }
@@ -125,6 +127,26 @@ class ArrivalSurvey {
     }
     if (!readers.empty()) facts.readers = std::move(readers);
     return {};
+  }
+
+  // RocketMQ does not count readers, but most consumers report the queues that they hold.
+  void add_reported_readers(const MigrationSet& target, const std::string& group,
+                            const MemberIds& members, GroupAtTarget& facts) {
+    std::vector<std::int32_t> readers(
+        static_cast<std::size_t>(std::max(target.topics.at(facts.topic).read_queue_nums, 0)));
+    bool holds_any = false;
+    for (const std::string& id : members) {
+      const auto report = migration_.report_of(target, group, id);
+      if (!report) return;
+      for (const auto& [queue, held] : report->queues) {
+        if (queue.topic != facts.topic) continue;
+        holds_any = true;
+        if (queue.broker_name == target.name && queue.queue_id >= 0 &&
+            queue.queue_id < std::ssize(readers))
+          ++readers[static_cast<std::size_t>(queue.queue_id)];
+      }
+    }
+    if (holds_any) facts.readers = std::move(readers);
   }
 
   // A Java consumer stores its offset for an empty queue when its first long poll ends.
@@ -229,28 +251,6 @@ client::Names moved_topics(const Migration& migration) {
     }
   }
   return moved;
-}
-
-BroadcastGroups find_broadcast_groups(const Migration& migration) {
-  BroadcastGroups found;
-  client::Names active;
-  for (const MigrationSet& source : migration.sources) {
-    for (const auto& [key, offsets] : source.offsets) active.insert(key.second);
-    for (const auto& [group, members] : source.online) {
-      active.insert(group);
-      if (members.message_model == protocol::MessageModel::kBroadcasting)
-        found.online.insert(group);
-    }
-  }
-  if (migration.ignores(NameKind::kHolding, kStoppedKind)) return found;
-  for (const MigrationSet& source : migration.sources) {
-    for (const auto& [group, config] : source.groups.groups) {
-      if (!active.contains(group) && config.consume_broadcast_enable &&
-          !migration.ignores(NameKind::kGroup, group))
-        found.stopped.insert(group);
-    }
-  }
-  return found;
 }
 
 }  // namespace gantry::cli

@@ -19,7 +19,7 @@ struct GroupAtTarget {
   bool broadcasts = false;
   std::size_t members = 0;
   std::vector<std::string> unconnected{};  // members that only other brokers know
-  // Of each queue. Only Gantry counts them.
+  // Of each queue, if the broker or the consumers say.
   std::optional<std::vector<std::int32_t>> readers{};
   // Broadcasting members that report no offset for one of the queues.
   std::vector<std::string> without_offsets{};
@@ -42,14 +42,5 @@ Result<void> require_arrivals(Migration& migration, const client::Names& topics,
 
 // The topics that a target takes sends for, and delivers.
 client::Names moved_topics(const Migration& migration);
-
-// A broadcasting consumer keeps its own offsets, and starts at the end of a queue that is new to
-// it. So it misses messages if it is stopped while its topic moves.
-struct BroadcastGroups {
-  client::Names online;
-  client::Names stopped;  // no consumer and no offsets; the group may also be unused
-};
-BroadcastGroups find_broadcast_groups(const Migration& migration);
-inline constexpr std::string_view kStoppedKind = "stopped";
 
 }  // namespace gantry::cli

@@ -17,6 +17,8 @@ namespace {
 
 using client::kReviveTopicPrefix;
 using HoldingKind = Holding::Kind;
+// Apache's proxies broadcast their heartbeats to each other. An old one is of no use.
+constexpr std::string_view kProxySyncGroup = "CID_DefaultHeartBeatSyncerTopic";
 
 // The messages of a queue from `offset` on.
 Result<std::int64_t> count_from(client::Broker& broker, std::string_view topic, std::int32_t id,
@@ -206,8 +208,11 @@ std::string Holding::remedy(bool is_back) const {
           "after the switch, run `gantry dlq resend {} --queue {}:0 --limit {}`, then add {}",
           topic.substr(protocol::kDlqTopicPrefix.size()), broker, count, ignore_topic);
     case Kind::kBroadcast:
-      return fmt::format("check that the consumers of {} have caught up, then add {}", group,
-                         ignore_option(NameKind::kHolding, kind_name()));
+      return fmt::format("check that the consumers of {} have caught up, then add {}, also to {}",
+                         group, ignore_option(NameKind::kGroup, group), step);
+    case Kind::kStopped:
+      return fmt::format("if {} broadcasts, start it and let it catch up; if it is unused, add {}",
+                         group, ignore_option(NameKind::kGroup, group));
     case Kind::kUncounted:
       return fmt::format("check yourself that {} holds no messages, then add {}", topic,
                          ignore_option(NameKind::kSetting, topic));
@@ -236,7 +241,8 @@ Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
     if (members.message_model == protocol::MessageModel::kClustering) continue;
     groups.erase(group);
     if (!members.subscription_table.contains(topic)) continue;
-    holdings.add({HoldingKind::kBroadcast, std::ssize(members.connection_set), topic, group});
+    if (group != kProxySyncGroup)
+      holdings.add({HoldingKind::kBroadcast, std::ssize(members.connection_set), topic, group});
     is_broadcast = true;
   }
   const HoldingKind kind = protocol::is_retry_topic(topic) ? HoldingKind::kRetries
@@ -249,6 +255,30 @@ Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
                   obstacle_of(set, topic, group), set.name});
   }
   return {};
+}
+
+BroadcastGroups find_broadcast_groups(const Migration& migration) {
+  BroadcastGroups found;
+  client::Names active;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [key, offsets] : source.offsets) active.insert(key.second);
+    for (const auto& [group, members] : source.online) {
+      active.insert(group);
+      if (members.message_model == protocol::MessageModel::kBroadcasting &&
+          group != kProxySyncGroup)
+        found.online.insert(group);
+    }
+  }
+  if (migration.ignores(NameKind::kHolding, Holding{HoldingKind::kStopped}.kind_name()))
+    return found;
+  for (const MigrationSet& source : migration.sources) {
+    for (const auto& [group, config] : source.groups.groups) {
+      if (!active.contains(group) && group != kProxySyncGroup && config.consume_broadcast_enable &&
+          !migration.ignores(NameKind::kGroup, group))
+        found.stopped.insert(group);
+    }
+  }
+  return found;
 }
 
 bool is_writable_nowhere(const Migration& migration, const std::string& topic) {
@@ -293,6 +323,10 @@ Result<Holdings> find_holdings(const Migration& migration, const MigrationSet& s
     if (set.settings.is_on(key)) holdings.add({HoldingKind::kUncounted, 1, key});
   }
   GANTRY_TRY(add_proxy_clients(migration, set, holdings));
+  const BroadcastGroups broadcast = find_broadcast_groups(migration);
+  for (const std::string& group : broadcast.stopped) {
+    if (set.groups.groups.contains(group)) holdings.add({HoldingKind::kStopped, 1, {}, group});
+  }
   return holdings;
 }
 

@@ -29,11 +29,12 @@ struct Holding {
     kUnread,
     kUncounted,
     kProxyClients,
+    kStopped,
   };
-  static constexpr std::array<std::string_view, 14> kKindNames{
-      "writable",  "writable-nowhere", "lag",         "retries",      "delayed",
-      "timers",    "unacknowledged",   "pop-records", "transactions", "dead-letters",
-      "broadcast", "unread",           "uncounted",   "proxy-clients"};
+  static constexpr std::array<std::string_view, 15> kKindNames{
+      "writable",  "writable-nowhere", "lag",         "retries",       "delayed",
+      "timers",    "unacknowledged",   "pop-records", "transactions",  "dead-letters",
+      "broadcast", "unread",           "uncounted",   "proxy-clients", "stopped"};
   // Why a group does not consume its lag or its retries, as far as the broker shows it.
   enum class Obstacle : std::uint8_t { kNone, kOffline, kUnsubscribed, kUnreadable };
 
@@ -62,6 +63,15 @@ struct Holdings {
 // Adds each group's lag in the topic, or all its messages if no group consumes it.
 Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
                          const std::string& topic, Holdings& holdings);
+
+// A broadcasting consumer keeps its own offsets, and starts at the end of a queue that is new to
+// it. So it misses messages if it is stopped while its topic moves, or while a broker leaves.
+struct BroadcastGroups {
+  client::Names online;
+  client::Names stopped;  // no consumer and no offsets; the group may also be unused
+};
+// Leaves out the stopped groups that the user ignores.
+BroadcastGroups find_broadcast_groups(const Migration& migration);
 
 // Either on purpose, or because the set that has taken the topic over is down.
 bool is_writable_nowhere(const Migration& migration, const std::string& topic);

@@ -83,7 +83,7 @@ Result<void> check_ignored_names(const Migration& migration, bool copies) {
   const auto is_known = [&](const MigrationSet& set, NameKind subject, const std::string& name) {
     switch (subject) {
       case NameKind::kHolding:
-        return name == kStoppedKind || std::ranges::count(Holding::kKindNames, name) > 0;
+        return std::ranges::count(Holding::kKindNames, name) > 0;
       case NameKind::kTopic:
         return set.topics.contains(name) || set.group_topics.contains(name);
       case NameKind::kGroup:

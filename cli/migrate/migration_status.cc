@@ -53,6 +53,8 @@ Result<void> add_source(const Migration& migration, const MigrationSet& source,
                         SourceStatus& status) {
   const auto holdings = find_holdings(migration, source);
   if (!holdings) return std::unexpected(holdings.error());
+  constexpr std::int64_t kWritableRowsMax = 10;
+  std::int64_t writable = 0;
   Json& list = status.brokers[source.name] = Json::array();
   for (const Holding& one : holdings->items) {
     if (one.is_ignored(migration.options.ignored)) continue;
@@ -62,13 +64,18 @@ Result<void> add_source(const Migration& migration, const MigrationSet& source,
                     {"where", one.topic},
                     {"group", one.group},
                     {"remedy", remedy}});
-    status.table.add({source.name, kind, format_count(one.count), one.topic, one.group});
+    if (one.kind != Holding::Kind::kWritable || ++writable <= kWritableRowsMax)
+      status.table.add({source.name, kind, format_count(one.count), one.topic, one.group});
     if (one.kind == Holding::Kind::kWritable) {
       status.needs_switch = true;
     } else if (!remedy.empty()) {
       status.remedies.insert(fmt::format("{}: {}", kind, remedy));
     }
     status.is_drained = false;
+  }
+  if (writable > kWritableRowsMax) {
+    status.table.add(
+        {source.name, "writable", "", fmt::format("{} more topics", writable - kWritableRowsMax)});
   }
   if (list.empty()) status.table.add({source.name, "nothing"});
   status.has_topic_to_close |= has_topic_to_close(migration, source, *holdings);
@@ -104,8 +111,6 @@ Result<void> show_migration(Migration& migration) {
   const auto absences = await_arrivals(migration, moved_topics(migration), {});
   if (!absences) return std::unexpected(absences.error());
   const auto not_arrived = std::views::values(*absences);
-  const BroadcastGroups broadcast =
-      status.needs_switch ? find_broadcast_groups(migration) : BroadcastGroups();
   std::map<std::string, std::string> name_servers;
   for (const std::string& address : (*migration.context.name_server())->addresses()) {
     name_servers[address] = name_server_state(migration, address);
@@ -122,7 +127,6 @@ Result<void> show_migration(Migration& migration) {
                 {"ordered", order->ordered},
                 {"maybeOrdered", order->undecided},
                 {"notArrived", std::vector(not_arrived.begin(), not_arrived.end())},
-                {"stoppedGroups", broadcast.stopped},
                 {"nameServers", name_servers},
                 {"next", next}});
     return {};
@@ -134,8 +138,6 @@ Result<void> show_migration(Migration& migration) {
     fields.add("Ordered topic", topic + ": " + evidence);
   for (const auto& [topic, evidence] : order->undecided)
     fields.add("Maybe ordered", topic + ": " + evidence);
-  for (const std::string& group : broadcast.stopped)
-    fields.add("Stopped group", group + ": start it before the switch if it broadcasts");
   for (const auto& [address, state] : name_servers)
     fields.add("NameServer", address + ": " + state);
   fields.add("Next", next);

@@ -99,11 +99,11 @@ Drain drain_of(const std::string& topic, const Holdings& holdings, const Awaited
         (holding.topic.ends_with('_' + topic) || holding.topic.ends_with('+' + topic));
     const bool is_of_any_topic = holding.topic.empty() || holding.kind == kUncounted;
     if (holding.topic != topic && !is_pop_retry && !is_of_any_topic) continue;
-    const bool has_obstacle = holding.obstacle != Holding::Obstacle::kNone;
+    // Only the user knows whether broadcasting consumers have caught up.
+    const bool has_obstacle =
+        holding.obstacle != Holding::Obstacle::kNone || holding.kind == kBroadcast;
     if (has_obstacle && holding.is_ignored(ignored)) continue;
-    if (has_obstacle || holding.kind == kTimers || holding.kind == kBroadcast ||
-        holding.kind == kUncounted)
-      return Drain::kSlow;
+    if (has_obstacle || holding.kind == kTimers || holding.kind == kUncounted) return Drain::kSlow;
     if (holding.kind != kTransactions && holding.kind != kProxyClients) drain = Drain::kSoon;
   }
   return drain;

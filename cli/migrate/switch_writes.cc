@@ -273,7 +273,7 @@ Result<void> check_no_broadcast_is_stopped(const Migration& migration) {
       "these groups have no consumers and no offsets: {}. If one broadcasts, it would miss the "
       "messages that arrive before it starts again. Start it, or add {}, or {} for all",
       fmt::join(groups.stopped, ", "), ignore_option(NameKind::kGroup, "NAME"),
-      ignore_option(NameKind::kHolding, kStoppedKind)));
+      ignore_option(NameKind::kHolding, Holding{Holding::Kind::kStopped}.kind_name())));
 }
 
 // The topics that a source still takes sends for.

@@ -264,9 +264,9 @@ class MessageTracer::Search {
       add_groups(message);
       for (const auto& [position, copy] : message.copies) {
         begin_ms = std::min(begin_ms, copy.store_ms);
-        const auto need = [&](std::string key) {
-          LogPosition& first = keys.try_emplace(std::move(key), position).first->second;
-          first = std::min(first, position);
+        const auto need = [&keys, at = position](std::string key) {
+          LogPosition& first = keys.try_emplace(std::move(key), at).first->second;
+          first = std::min(first, at);
         };
         for (const QueuePlace& place : copy.places) {
           if (&place != &copy.places.front() && !may_get(place.queue)) continue;

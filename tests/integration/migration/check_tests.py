@@ -57,7 +57,8 @@ def arrivals(context):
     assert "group billing: it has consumed none" in refusal(old, "finish", "--ignore=group:orders")
     commit(billing.connection, "billing", "orders", 1)
     until("the commit", lambda: len(old.status()["notArrived"]) == 1)
-    old.tool("migrate", "finish", "--settle=1s", "--ignore=group:orders")
+    assert "if cache broadcasts, start it" in refusal(old, "finish", "--ignore=group:orders")
+    old.tool("migrate", "finish", "--settle=1s", "--ignore=group:orders", "--ignore=stopped")
 
 
 @test("migrate.checks-ordered-topics-before-it-pauses-them")

@@ -180,5 +180,6 @@ def broadcast(context):
     first.process.wait(60)
     with new.connect() as client:
         send(client, "broadcast", body=b"1")
+    until("its name", lambda: "stopped 1 of group broadcast" in old.tool("migrate", "finish", "--ignore=unread", status=1).stderr)
     second = Clients(context, old, "java5", ("broadcast",), sends=False)
     until("the message", lambda: second.numbers["got", "broadcast"] == [1], 60)

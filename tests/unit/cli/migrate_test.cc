@@ -95,6 +95,8 @@ TEST(MigrateDrain, ATopicStaysOpenWhileAMessageCanStillReachAConsumerThere) {
   EXPECT_EQ(drain({kLag, 1, "T", "G", kOffline}, {{"group:G"}}), Drain::kDone);
   EXPECT_EQ(drain({kTimers, 1, "T"}, {{"timers"}}), Drain::kSlow);
   EXPECT_EQ(drain({kBroadcast, 1, "T", "G"}), Drain::kSlow);
+  EXPECT_EQ(drain({kBroadcast, 1, "T", "G"}, {{"kind:broadcast"}}), Drain::kDone);
+  EXPECT_NE(drain({kStopped, 1, "", "G"}), Drain::kDone) << "it may read any topic";
   EXPECT_EQ(drain({kUncounted, 1, "timerRocksDBEnable"}), Drain::kSlow);
   EXPECT_EQ(drain_of("T", {}, {.names = {"T"}}, {}), Drain::kSlow);
   EXPECT_EQ(drain_of("T", {}, {.names = {}, .is_complete = false}, {}), Drain::kSlow);
