@@ -402,6 +402,13 @@ bool ClientManager::update_subscriptions(ConsumerGroup& group, const protocol::C
     it->second.data = subscription;
     ++subscriptions_version_;
   }
+  // Unlike in RocketMQ, a topic stays while any member subscribes to it. Otherwise its filter, its
+  // start and its lag would come and go with each heartbeat.
+  if (group.member_subscriptions.differ()) {
+    for (const auto& [key, variant] : group.member_subscriptions.variants()) {
+      for (const auto& [topic, filter] : variant.filters) listed.insert(topic);
+    }
+  }
   const auto is_not_listed = [&](const Subscription& known) {
     return !listed.contains(known.data.topic);
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subscriptions of each online member of one consumer group. Members normally agree, so each
-// distinct set of subscriptions is stored once, and a member holds its key. Only diagnosis uses
-// them; pulls use the group's merged subscriptions. Retry topics are left out. A plain value.
+// distinct set of subscriptions is stored once, and a member holds its key. Pulls do not use
+// them, but the group's merged subscriptions. Retry topics are left out. A plain value.
 #pragma once
 
 #include <cstddef>

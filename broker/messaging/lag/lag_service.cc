@@ -108,8 +108,8 @@ QueueLag unfiltered_lag_from(const MessagingContext& context, const state::Queue
   });
 }
 
-// Whether all clients of the group subscribe to the same topics. If they do not,
-// `group.subscriptions` reflects only the latest heartbeat.
+// Whether all clients of the group subscribe to the same topics. They may not
+// during a deployment, or if one of them has not told its subscriptions.
 bool agree_on_topics(const ConsumerGroup& group) {
   return std::ranges::all_of(group.channels, [&](const auto& entry) {
     return entry.second.topics_hash == group.channels.begin()->second.topics_hash;
