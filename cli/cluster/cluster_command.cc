@@ -4,6 +4,7 @@
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
+#include "cli/common/refusal.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/site.h"
 #include "cli/common/table.h"
@@ -26,7 +27,7 @@ std::string version_text(const RuntimeInfo& info) {
 struct BrokerState {
   BrokerNode node;
   RuntimeInfo info;
-  std::string error;  // not empty: it did not answer
+  std::string error;  // not empty: it did not answer, or refused
 };
 
 std::int64_t today(const BrokerState& broker, std::string_view what) {
@@ -87,7 +88,7 @@ std::string table_text(const std::vector<BrokerState>& brokers, std::int64_t now
     std::vector<std::string> row = {node.cluster, node.name, std::to_string(node.id), role(broker),
                                     node.address};
     if (!broker.error.empty()) {
-      row.emplace_back("no response");
+      row.emplace_back(is_access_refusal(broker.error) ? "no permission" : "no response");
     } else {
       row.push_back(version_text(broker.info));
       row.push_back(fmt::format("{:.1f}", number_of(broker.info, "putTps")));
@@ -126,7 +127,7 @@ Outcome show_cluster(Context& context) {
     context.env.out << table_text(brokers, context.env.clock.wall_ms());
   }
   context.env.out << std::flush;
-  if (unreachable) return fail(*unreachable);
+  if (unreachable) return fail_for_cluster(fail(*unreachable).error());
   return {};
 }
 

@@ -8,6 +8,7 @@
 #include "cli/common/confirm.h"
 #include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
+#include "cli/common/refusal.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 #include "protocol/command.h"
@@ -21,7 +22,7 @@ Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
   const auto masters = context.masters(filter);
   if (!masters) return std::unexpected(masters.error());
   auto groups = collect_groups(context, *masters);
-  if (!groups) return std::unexpected(groups.error());
+  if (!groups) return fail_for_cluster(groups.error());
   const std::size_t found = groups->size();
   if (!all) std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
   Json list = Json::array();

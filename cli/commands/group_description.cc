@@ -8,6 +8,7 @@
 
 #include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
+#include "cli/common/leaderless.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 #include "client/message_history.h"
@@ -35,6 +36,8 @@ struct LagCauses {
 LagCauses collect_causes(Context& context, const std::string& name, const GroupInfo& group,
                          GroupMembers& members) {
   LagCauses causes{{}, 0, throttling_quota(context, name, group.brokers)};
+  for (const auto& [set, member] : sets_without_leader(context))
+    causes.notes.insert(fmt::format("{} gave no reasons: it has no leader.", set));
   for (const BrokerNode& node : group.brokers) {
     auto explained = client::explain_group(context.broker(node.address), name);
     if (!explained) {
@@ -83,7 +86,8 @@ Json reasons_json(const LagCauses& causes) {
 std::string reasons_text(const LagCauses& causes) {
   Table table({{"REASON"}, {"TOPIC"}, {"WHERE"}, {"MESSAGE"}, {"DETAIL"}});
   for (const auto& [broker, reason] : causes.reasons) {
-    table.add({std::string(name_of(reason.reason)), reason.topic,
+    const bool is_stuck = reason.reason == protocol::LagCause::kStuck;
+    table.add({std::string(is_stuck ? "slow or stuck" : name_of(reason.reason)), reason.topic,
                reason.queue < 0 ? broker : fmt::format("{}:{}", broker, reason.queue),
                reason.message_id.empty() ? "-" : reason.message_id, reason.detail});
   }
@@ -240,7 +244,8 @@ Outcome describe_group(Context& context, const std::string& name) {
   for (const std::string& note : causes.notes) context.warn(note);
   if (context.options.json) {
     const bool is_up_to_date = total_lag(*stats) == 0 && causes.reasons.empty() &&
-                               causes.quota.empty() && causes.notes.empty();
+                               causes.quota.empty() && causes.notes.empty() &&
+                               (!members->members.empty() || !stats->offset_table.empty());
     print_json(context,
                {{"group", name},
                 {"online", !members->members.empty()},

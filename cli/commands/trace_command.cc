@@ -10,6 +10,7 @@
 #include "cli/commands/client_traces.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
+#include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
@@ -230,7 +231,8 @@ void print_trace(Context& context, const TraceReport& report) {
     std::map<std::string, protocol::EventKind> last_events;  // by group
     for (const protocol::TraceEvent& event : message.events) last_events[event.group] = event.event;
     for (const auto& [state, detail, group] : message.states) {
-      if (group.empty() || state_after(last_events[group]) != state)
+      const bool tells_more = state == protocol::MessageState::kCommitted && !detail.empty();
+      if (group.empty() || tells_more || state_after(last_events[group]) != state)
         table.add({"", std::string(name_of(state)), group, "", detail});
     }
     context.env.out << table.text();
@@ -238,6 +240,16 @@ void print_trace(Context& context, const TraceReport& report) {
   for (const std::string& note : report.notes) context.warn(note);
   if (!report.next.empty())
     context.warn("More messages can match. Continue with --after " + report.next);
+}
+
+// A deleted group can still have a history.
+bool mentions_group(const TraceReport& report, const std::string& group) {
+  const auto has = [&](const auto& rows) {
+    return std::ranges::any_of(rows, [&](const auto& row) { return row.group == group; });
+  };
+  return has(report.steps) || std::ranges::any_of(report.messages, [&](const BrokerTrace& one) {
+           return has(one.message.events) || has(one.message.states);
+         });
 }
 
 Outcome trace_message(Context& context, TraceOptions options) {
@@ -276,6 +288,10 @@ Outcome trace_message(Context& context, TraceOptions options) {
                       "their own "
                       "traces only if enabled, e.g. with setEnableTrace(true) in Java.");
     }
+  }
+  if (!options.group.empty() && !report.is_incomplete && !mentions_group(report, options.group)) {
+    const auto group = find_group(context, options.group);
+    if (!group && group.error().cause == Cause::kNoGroup) return std::unexpected(group.error());
   }
   context.options.json ? print_json(context, report_json(options.id, report))
                        : print_trace(context, report);

@@ -58,9 +58,11 @@ std::expected<GroupMembers, Failure> collect_members(Context& context, const std
     all.type = consumers->consume_type;
     all.model = consumers->message_model;
     all.subscriptions.merge(consumers->subscription_table);
+    // Each broker lists the same members. Within one list, a repeated id is another member.
+    std::map<std::string, std::ptrdiff_t> listed;
     for (protocol::ClientConnection& member : consumers->connection_set) {
-      if (std::ranges::find(all.members, member.client_id,
-                            &protocol::ClientConnection::client_id) == all.members.end()) {
+      if (std::ranges::count(all.members, member.client_id,
+                             &protocol::ClientConnection::client_id) < ++listed[member.client_id]) {
         all.members.push_back(std::move(member));
       }
     }

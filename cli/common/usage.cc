@@ -63,9 +63,14 @@ Failure unknown_command(const CLI::App& parent, const std::string& typed) {
   for (const CLI::App* command : subcommands_of(parent)) names.push_back(command->get_name());
   const std::string path = command_path(parent);
   std::string hint;
-  if (const std::string nearest = nearest_name(typed, names); !nearest.empty()) {
-    hint = fmt::format("Did you mean '{} {}'?\n", path, nearest);
+  std::vector<std::string> deeper;
+  for (const CLI::App* command : subcommands_of(parent)) {
+    if (std::ranges::count(subcommands_of(*command), typed, &CLI::App::get_name) > 0)
+      deeper.push_back(command->get_name() + ' ' + typed);
   }
+  std::string nearest = nearest_name(typed, names);
+  if (nearest.empty() && deeper.size() == 1) nearest = deeper.front();
+  if (!nearest.empty()) hint = fmt::format("Did you mean '{} {}'?\n", path, nearest);
   hint += names.empty() ? fmt::format("See: {} --help", path) : command_listing(parent);
   return bad_usage(fmt::format("unknown command '{}' for '{}'", typed, path), hint).error();
 }

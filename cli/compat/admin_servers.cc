@@ -4,6 +4,7 @@
 
 #include <chrono>
 
+#include "cli/common/refusal.h"
 #include "cli/common/runtime_info.h"
 #include "cli/compat/admin_commands.h"
 #include "client/answer.h"
@@ -97,9 +98,9 @@ Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
       {.connect_timeout = kPatience, .call_timeout = kPatience, .security = context.security()});
   for (const BrokerNode& node : *nodes) {
     if (cluster && node.cluster != *cluster) continue;
-    const RuntimeInfo info =
-        client::Broker(brief, node.address).runtime_info().value_or(RuntimeInfo());
-    (flags.has_switch() ? print_totals : print_load)(context, node, info);
+    const auto info = client::Broker(brief, node.address).runtime_info();
+    if (!info && is_access_refusal(info.error().message)) context.warn(info.error().message);
+    (flags.has_switch() ? print_totals : print_load)(context, node, info.value_or(RuntimeInfo()));
   }
   return {};
 }

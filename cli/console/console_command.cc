@@ -26,7 +26,7 @@ std::expected<ConsoleOptions, Failure> console_options(const Context& context,
                                                        const ConsoleArguments& arguments) {
   ConsoleOptions options = arguments.console;
   if (arguments.users) {
-    if (!arguments.token_file.empty() || !context.options.user.empty()) {
+    if (!arguments.token_file.empty() || context.given.contains("--user")) {
       return bad_usage("--users cannot be combined with --user or --token-file");
     }
     options.login = Login::kUser;
@@ -55,6 +55,12 @@ std::expected<ConsoleOptions, Failure> console_options(const Context& context,
 Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
   auto options = console_options(context, arguments);
   if (!options) return std::unexpected(options.error());
+  if (arguments.users) {
+    // Visitors must not act as the user of the environment or the profile.
+    context.options.user.clear();
+    context.options.password.clear();
+    if (auto read = context.read_security(); !read) return read;
+  }
   // A service may start before the NameServers do.
   if (const auto brokers = context.brokers();
       !brokers && (!arguments.is_shared() || brokers.error().code == ExitCode::kUsage)) {

@@ -40,12 +40,17 @@ void print_for_programs(Context& context, const std::vector<Finding>& findings) 
   print_json(context, {{"findings", list}});
 }
 
-void print_for_people(Context& context, const Survey& survey,
+void print_for_people(Context& context, const DoctorOptions& options, const Survey& survey,
                       const std::vector<Finding>& findings) {
   for (const auto& [severity, check, subject, what, remedy] : findings) {
     context.env.out << fmt::format("{}: {} [{}]\n  {}\n  Next: {}\n\n", severity_name(severity),
                                    printable(subject.text()), check, printable(what),
                                    printable(remedy));
+  }
+  if (!options.group.empty()) {
+    context.env.out << fmt::format("Group: {}. Findings: {}.\n", printable(options.group),
+                                   findings.size());
+    return;
   }
   context.env.out << fmt::format("Brokers: {}. Topics: {}. Groups: {}. Findings: {}.\n",
                                  survey.brokers.size(), survey.topics.size(), survey.groups.size(),
@@ -62,12 +67,13 @@ Outcome examine(Context& context, const DoctorOptions& options) {
   if (context.options.json) {
     print_for_programs(context, findings);
   } else {
-    print_for_people(context, *survey, findings);
+    print_for_people(context, options, *survey, findings);
   }
   context.env.out << std::flush;
   const Severity failing = options.strict ? Severity::kWarning : Severity::kProblem;
   if (findings.empty() || findings.front().severity > failing) return {};
-  return fail(ExitCode::kFailed, Cause::kNeedsAttention, "the cluster needs attention");
+  return fail(ExitCode::kFailed, Cause::kNeedsAttention,
+              options.group.empty() ? "the cluster needs attention" : "the group needs attention");
 }
 
 }  // namespace

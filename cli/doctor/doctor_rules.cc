@@ -8,6 +8,7 @@
 #include <set>
 
 #include "base/ascii.h"
+#include "cli/common/refusal.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/text.h"
 #include "cli/doctor/group_rules.h"
@@ -123,6 +124,12 @@ void check_attributes(const TopicFacts& topic, Findings& out) {
 
 void check_broker(const BrokerFacts& broker, Findings& out) {
   const Subject subject{Subject::kBroker, broker.node.address};
+  if (is_access_refusal(broker.error)) {
+    return out.push_back({kProblem, "no-permission", subject,
+                          fmt::format("The broker refuses your user: {}.", broker.error),
+                          "Use a user who may see the whole cluster, or check one group: gantry "
+                          "doctor --group NAME"});
+  }
   if (!broker.error.empty()) {
     return out.push_back(
         {kProblem, "no-answer", subject,

@@ -9,6 +9,8 @@
 #include "cli/commands/dead_letters.h"
 #include "cli/common/broker_set.h"
 #include "cli/common/group_data.h"
+#include "cli/common/leaderless.h"
+#include "cli/common/refusal.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/summary_source.h"
 #include "cli/common/topic_data.h"
@@ -71,11 +73,17 @@ class Surveyor {
   Survey run(const std::string& name, const GroupInfo& info) && {
     const GroupMap groups = {{name, info}};
     leaders_ = info.brokers;
+    for (const auto& [set, member] : sets_without_leader(context_))
+      survey_.brokers.push_back({member});
     for (const BrokerNode& leader : leaders_) add_source(leader, {}, groups);
     if (std::string quota = throttling_quota(context_, name, leaders_); !quota.empty())
       throttled_[name] = std::move(quota);
     survey_.groups.push_back(group(name, info));
     for (const BrokerNode& leader : leaders_) add_reasons(survey_.groups.front(), leader);
+    if (GroupFacts& facts = survey_.groups.front(); facts.members.empty()) {
+      const auto stats = collect_stats(context_, name, "", leaders_);
+      facts.is_unused = stats && stats->offset_table.empty();
+    }
     if (const auto queues = letter_queues(context_, name, "");
         known(queues, {Subject::kGroup, name})) {
       TopicFacts& letters = survey_.topics.emplace_back(protocol::dlq_topic(name));
@@ -232,8 +240,12 @@ class Surveyor {
     const auto members = collect_members(context_, name, with_members);
     if (!known(members, {Subject::kGroup, name})) return facts;
     facts.members = members->members;
+    facts.pops = members->type == protocol::ConsumeType::kPop;
     // Such consumers keep their offsets themselves.
     if (members->model == protocol::MessageModel::kBroadcasting) return facts;
+    const auto twin =
+        std::ranges::adjacent_find(facts.members, {}, &protocol::ClientConnection::client_id);
+    if (!facts.pops && twin != facts.members.end()) facts.shared_client_id = twin->client_id;
     for (const protocol::GroupSummary& summary : summaries) {
       facts.lag += summary.retained_lag;
       facts.missed += summary.missed;
@@ -281,6 +293,10 @@ class Surveyor {
     }
     facts.reasons.insert(facts.reasons.end(), explanation->reasons.begin(),
                          explanation->reasons.end());
+    for (const protocol::Subscribers& subscribers : explanation->subscribers) {
+      for (const auto& [topic, filter] : subscribers.filters)
+        facts.filters[topic].insert(filter.expression);
+    }
     facts.notes.insert(explanation->notes.begin(), explanation->notes.end());
   }
 
@@ -334,6 +350,12 @@ std::expected<Survey, Failure> survey_cluster(Context& context) {
                 "Check namesrvAddr in the configuration of the brokers.");
   }
   Survey survey = Surveyor(context).run(**names, *nodes);
+  const auto refusing =
+      std::ranges::find_if(survey.brokers, is_access_refusal, &BrokerFacts::error);
+  if (refusing != survey.brokers.end() &&
+      std::ranges::none_of(survey.brokers,
+                           [](const BrokerFacts& one) { return one.error.empty(); }))
+    return fail_for_cluster(refusing->error);
   if (site) {
     survey.site = *std::move(site);
   } else {

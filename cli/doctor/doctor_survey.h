@@ -59,6 +59,10 @@ struct GroupFacts {
   bool has_symptoms = false;                   // see GroupSummary
   std::vector<protocol::LagReason> reasons{};  // of all broker sets
   std::set<std::string> notes{};               // why reasons can be missing
+  bool pops = false;
+  bool is_unused = false;          // offline and without topics; only survey_group() finds out
+  std::string shared_client_id{};  // of several members that divide the queues among themselves
+  std::map<std::string, std::set<std::string>> filters{};  // the members' expressions, by topic
 };
 
 struct Transaction {
@@ -93,7 +97,8 @@ struct Survey {
   std::map<std::string, NameConflict> name_conflicts{};  // one for each brokerName
 };
 
-// Changes nothing. Fails only if no NameServer tells of any broker or standby member.
+// Changes nothing. Fails only if no NameServer tells of any broker or standby member, or if
+// the user may examine no broker.
 std::expected<Survey, Failure> survey_cluster(Context& context);
 // Covers only this group and its dead letters, and needs no permission beyond them.
 std::expected<Survey, Failure> survey_group(Context& context, const std::string& name);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/common/text.h"
 #include "protocol/version.h"
@@ -35,17 +36,57 @@ const protocol::LagReason* stuck_queue(const GroupFacts& group) {
   return nullptr;
 }
 
-void check_reasons(const GroupFacts& group, const Subject& subject, std::vector<Finding>& out) {
-  if (const auto* const found = first_reason(group, LagCause::kSubscriptionsDiffer)) {
+void check_subscriptions(const GroupFacts& group, const Subject& subject,
+                         std::vector<Finding>& out) {
+  // Each POP consumer asks all queues, so only different filters lose messages.
+  const auto can_lose = [&](const protocol::LagReason& one) {
+    const auto filters = group.filters.find(one.topic);
+    return one.reason == LagCause::kSubscriptionsDiffer &&
+           (!group.pops || filters == group.filters.end() || filters->second.size() > 1);
+  };
+  const auto add = [&](Severity severity, std::string what) {
     out.push_back(
-        {Severity::kProblem, "subscriptions-differ", subject,
-         fmt::format("Its members have different subscriptions to topic {}, so messages can be "
-                     "lost or left waiting: {}.",
-                     found->topic, found->detail),
+        {severity, "subscriptions-differ", subject, std::move(what),
          "Give all members the same subscriptions, or finish the deployment: gantry group "
          "describe " +
              group.name});
+  };
+  if (const auto lossy = std::ranges::find_if(group.reasons, can_lose);
+      lossy != group.reasons.end()) {
+    add(Severity::kProblem,
+        group.pops ? fmt::format("Its members filter topic {} differently, so a message is lost if "
+                                 "a member that rejects it asks first: {}.",
+                                 lossy->topic, lossy->detail)
+                   : fmt::format(
+                         "Its members have different subscriptions to topic {}, so messages can be "
+                         "lost or left waiting: {}.",
+                         lossy->topic, lossy->detail));
+  } else if (const auto* const found = first_reason(group, LagCause::kSubscriptionsDiffer)) {
+    add(Severity::kWarning,
+        fmt::format(
+            "Only some of its members subscribe to topic {}, so only they get its messages: {}.",
+            found->topic, found->detail));
   }
+}
+
+void check_membership(const GroupFacts& group, const Subject& subject, std::vector<Finding>& out) {
+  if (!group.shared_client_id.empty()) {
+    out.push_back(
+        {Severity::kWarning, "shared-client-id", subject,
+         fmt::format("Several connections use the client ID {}. Consumers with one ID take the "
+                     "same queues, so messages can be duplicated or left waiting.",
+                     group.shared_client_id),
+         "Give each consumer its own instanceName."});
+  }
+  if (group.is_unused) {
+    out.push_back(
+        {Severity::kWarning, "no-consumers", subject,
+         "No consumer is online, and the brokers know no topic of the group.",
+         "If its consumers are running, check that their user may consume all their topics."});
+  }
+}
+
+void check_reasons(const GroupFacts& group, const Subject& subject, std::vector<Finding>& out) {
   if (const auto* const found = first_reason(group, LagCause::kFailing)) {
     out.push_back(
         {Severity::kWarning, "failing-consumer", subject,
@@ -60,7 +101,8 @@ void check_reasons(const GroupFacts& group, const Subject& subject, std::vector<
              ? fmt::format("An ordered queue of topic {} is blocked by a message that its consumer "
                            "fails or does not finish: {}.",
                            found->topic, found->detail)
-             : fmt::format("A consumer is stuck on topic {}: {}.", found->topic, found->detail),
+             : fmt::format("A consumer is slow or stuck on topic {}: {}.", found->topic,
+                           found->detail),
          "Find the consumer and the message: gantry group describe " + group.name});
   }
   const auto* const filter = first_reason(group, LagCause::kFilterMatchesNothing);
@@ -100,6 +142,8 @@ void check_backlog(const GroupFacts& group, const Subject& subject, std::int64_t
 
 void check_group(const GroupFacts& group, std::int64_t patience_ms, std::vector<Finding>& out) {
   const Subject subject{Subject::kGroup, group.name};
+  check_subscriptions(group, subject, out);
+  check_membership(group, subject, out);
   check_reasons(group, subject, out);
   if (group.missed > 0) {
     out.push_back({Severity::kProblem, "missed-messages", subject,

@@ -7,6 +7,7 @@
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
+#include "cli/common/refusal.h"
 #include "cli/common/text.h"
 #include "cli/common/wait.h"
 #include "cli/top/top_view.h"
@@ -70,6 +71,7 @@ Outcome show_once(Context& context, const TopOptions& options) {
   const auto silent =
       std::ranges::find_if(page.sets, [](const SetRow& s) { return !s.error.empty(); });
   if (silent == page.sets.end()) return {};
+  if (is_access_refusal(silent->error)) return fail_for_cluster(silent->error);
   return fail(ExitCode::kUnreachable, Cause::kUnreachable,
               fmt::format("the leader of {} does not respond: {}", silent->name, silent->error),
               "Is it running, and can its address be reached from here? See: gantry cluster");

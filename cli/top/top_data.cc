@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/common/group_data.h"
+#include "cli/common/refusal.h"
 #include "cli/common/runtime_info.h"
 #include "cli/common/topic_data.h"
 
@@ -57,8 +58,11 @@ Outcome TopData::refresh(std::chrono::milliseconds budget) {
   const auto nodes = context_.brokers();
   if (!nodes) return std::unexpected(nodes.error());
   refresh_sets(*nodes);
+  // Empty tables would look like an empty cluster.
+  const auto refusing = std::ranges::find_if(sets_, is_access_refusal, &SetRow::error);
+  if (leaders_.empty() && refusing != sets_.end()) return fail_for_cluster(refusing->error);
   if (names_us_ == 0 || begin_us - names_us_ > kListNamesUs) {
-    if (auto listed = refresh_names(); !listed) return listed;
+    if (auto listed = refresh_names(); !listed) return fail_for_cluster(listed.error());
     if (!leaders_.empty()) names_us_ = begin_us;
   }
   const auto topics = in_asking_order(topics_);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "cli/common/refusal.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 
@@ -27,7 +28,7 @@ std::string sets_text(const std::vector<SetRow>& sets) {
     std::vector<std::string> row = {set.name, set.leader.empty() ? "none" : set.leader,
                                     std::to_string(set.members)};
     if (!set.error.empty()) {
-      row.emplace_back("no response");
+      row.emplace_back(is_access_refusal(set.error) ? "no permission" : "no response");
     } else if (!set.leader.empty()) {
       row.insert(row.end(), {rate(set.in_per_s), rate(set.out_per_s),
                              fmt::format("{:.0f} %", 100 * set.disk_ratio)});

@@ -10,6 +10,7 @@ from harness.broker import pull_ext, send_ext
 from harness.console import ConsoleBrowser, ask, serve, shared, up
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.tenants import Session, login, rules
 from harness.tool import command, gantry
 from harness.wait import until
 from wire import remoting
@@ -83,7 +84,7 @@ def stuck(context):
     assert len(billing.pull()) == 5
     billing.commit(offset=2)
     browser = follow_finding(context, where, "stuck-consumer", "billing")
-    browser.sees(r"Oldest waiting message\s+\d+ (s|min).*stuck\s+orders, broker-a:0.*orders\s+TAG\s+\*"
+    browser.sees(r"Oldest waiting message\s+\d+ (s|min).*slow or stuck\s+orders, broker-a:0.*orders\s+TAG\s+\*"
                  r".*orders\s+broker-a:0\s+3\s+2\s+5\s.*billing-6f9@1")
     browser.screenshot("stuck-consumer")
     browser.click("Show the message", "stuck")
@@ -226,6 +227,26 @@ def search(context):
         code, said = ask(where["console"], f"search?topic=orders&budget={budget}")
         assert code == 400 and "from 1 to 100000" in said, said
     browser.assert_no_errors()
+
+
+@test("console.browser-tells-a-team-what-it-may-not-see")
+def team(context):
+    where = secured(context)
+    Session(where["broker"], ADMIN).create_user("shop", rules("Allow", "Get", "Group:billing"))
+    exported = {"GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]}
+    gantry(where["namesrv"], "group", "create", "billing", env=exported)
+    console = shared(context, where["namesrv"], "--users", env=exported)
+    assert ask(console, "groups")[0] == 401, "visitors must not act as the exported user"
+    browser = ConsoleBrowser(context, console)
+    browser.sees("Password")
+    browser.fill(user="shop", password=login("shop")[1])
+    browser.choose("form button")
+    for page in ("overview", "groups", "doctor"):
+        browser.go(page)
+        browser.sees("You may not see the whole cluster.*#groups/NAME.*gantry doctor --group NAME")
+        assert "yet" not in browser.text() and "does not answer" not in browser.text(), browser.text()
+    browser.go("groups/billing")
+    browser.sees("Consumer group billing.*Consumers online")
 
 
 @test("console.browser-tabs-share-the-login")

@@ -21,11 +21,7 @@ std::set<std::string> GroupExplainer::groups_of(const std::string& queue) const 
   for (std::string& group : context_.storage.offsets().groups_of(queue))
     groups.insert(std::move(group));
   for (const auto& [group, online] : clients_.all_consumers()) {
-    // The merged subscriptions have only the topics of the latest heartbeat.
-    const auto reads = [&](const auto& variant) { return variant.second.filters.contains(queue); };
-    if (online.subscription(queue) != nullptr ||
-        std::ranges::any_of(online.member_subscriptions.variants(), reads))
-      groups.insert(group);
+    if (online.subscription(queue) != nullptr) groups.insert(group);
   }
   for (const auto& [group, known] : state.subscriptions().all()) {
     if (known.find(queue) != nullptr) groups.insert(group);
@@ -93,7 +89,18 @@ std::optional<TraceState> GroupExplainer::conflict(const std::string& group,
   const auto& former = members.former();
   const bool is_former = former && handling.step != kPending && latest_ms >= former->since_ms &&
                          handling.time_ms <= former->until_ms;
-  if (!is_current && !is_former) return std::nullopt;
+  if (!is_current && !is_former) {
+    // The broker leaves the check of tags to a client whose subscription is newer than its own.
+    const bool had_one_filter =
+        !members.differ() && (!former || handling.time_ms > former->until_ms);
+    const FilterText filter = lag_.filters().find(group, queue);
+    if (handling.step != kDelivered || !had_one_filter ||
+        filter.type == protocol::kExpressionTypeSql92)
+      return std::nullopt;
+    return rejection(queue, filter, properties).transform([](const std::string& why) {
+      return TraceState{MessageState::kCommitted, "the client may have dropped it; " + why};
+    });
+  }
   std::vector<Faction> factions = factions_of(*online, queue, is_former);
   if (factions.size() < 2) return std::nullopt;
   for (Faction& one : factions) {

@@ -36,7 +36,7 @@ class GroupExplainer {
   std::optional<std::string> mismatch(const std::string& group, const std::string& queue,
                                       std::string_view properties) const;
   // Returns a state if different subscriptions of the members have lost the message, or can lose
-  // it.
+  // it, or if its consumer's own filter may have dropped it.
   std::optional<protocol::TraceState> conflict(const std::string& group, const std::string& queue,
                                                std::string_view properties,
                                                const Handling& handling) const;

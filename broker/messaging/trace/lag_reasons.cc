@@ -23,6 +23,8 @@ constexpr std::size_t kExplainedTopicsMax = 200, kQueueReasonsMax = 20;
 constexpr std::size_t kSubscriberBytesMax = 2U << 20;
 // How many of a topic's newest messages are tested against a tag filter, or an SQL92 filter.
 constexpr std::int64_t kTagSamples = 1024, kSqlSamples = 128;
+// Older dead letters do not make a group failing. The newest few tell which topics they come from.
+constexpr std::int64_t kRecentLetterMs = 300'000, kLetterSamples = 16;
 
 LagCause cause_of_obstacle(protocol::MessageState state) {
   if (state == protocol::MessageState::kThrottled) return LagCause::kThrottled;
@@ -226,44 +228,97 @@ class GroupExplainer::Survey {
   void add_failures_in(const std::string& topic, const std::string& shown_topic) {
     const auto waiting = explainer_.lag_.waiting_retries(lookup_, group_, topic);
     if (!waiting) notes_.insert("The broker is still counting the messages that wait for a retry.");
-    const FailureRate rate = failure_rate(topic, waiting.value_or(0));
-    if (is_failing(rate)) {
-      std::string detail = fmt::format("{} waiting for a retry", rate.unfinished);
-      if (rate.delivered > 0)
-        detail += fmt::format("; {} of the last {} deliveries failed", rate.failed, rate.delivered);
-      result_.reasons.push_back({LagCause::kFailing, std::move(detail), shown_topic});
-    } else if (waiting > 0) {
-      result_.reasons.push_back(
-          {LagCause::kRetrying, fmt::format("{} waiting for a retry", *waiting), shown_topic});
+    const state::StateMachine& state = context_.storage.state();
+    const auto* const config = state.topics().find(topic);
+    const bool has_lites = config != nullptr && config->has_lites();
+    const bool pops = state.pops().tree().queues(group_, topic) != nullptr;
+    if (!protocol::is_retry_topic(topic)) {
+      const DeliveryOutcomes recent = explainer_.progress_.recent_outcomes(group_, topic);
+      const FailureRate rate = failure_rate(topic, has_lites ? 0 : waiting.value_or(0), recent);
+      if (is_failing(rate)) {
+        result_.reasons.push_back(
+            {LagCause::kFailing, failure_text(rate, recent, pops), shown_topic});
+        return;
+      }
     }
+    if (waiting.value_or(0) == 0) return;
+    result_.reasons.push_back(
+        {LagCause::kRetrying,
+         pops || has_lites ? fmt::format("{} postponed for a retry or for more time", *waiting)
+                           : fmt::format("{} waiting for a retry", *waiting),
+         shown_topic});
   }
 
   // A push consumer fails a message by sending it back. A POP consumer postpones it or lets it time
-  // out, which the counters show only when the message is delivered again.
-  FailureRate failure_rate(const std::string& topic, std::int64_t waiting) {
-    if (protocol::is_retry_topic(topic)) return {waiting};
-    const state::StateMachine& state = context_.storage.state();
-    const DeliveryOutcomes recent = explainer_.progress_.recent_outcomes(group_, topic);
-    FailureRate rate{waiting, recent.sent_back, recent.delivered};
+  // out. It also postpones a message to keep working on it, so only a redelivery shows a failure.
+  FailureRate failure_rate(const std::string& topic, std::int64_t waiting,
+                           const DeliveryOutcomes& recent) {
+    FailureRate rate{.unfinished = waiting, .dead = recent_dead_letters(topic, recent)};
+    rate.failed = std::max(recent.sent_back, rate.dead);
+    rate.delivered = std::max(recent.delivered, rate.failed);
     if (recent.sent_back > 0) rate.unfinished += std::exchange(due_retries_, 0);
-    if (state.pops().tree().topics(group_) != nullptr) rate.failed += recent.redelivered;
-    if (const auto* const windows = state.pops().tree().queues(group_, topic)) {
-      const std::int64_t now_ms = context_.storage.store_time().passed_ms();
-      for (const auto& [id, window] : *windows) {
-        if (!window.attempt().empty()) result_.is_ordered = true;
-        for (const auto& [offset, lease] : window.leases()) {
-          const bool is_postponed = waits_for_next_attempt(lease, now_ms);
-          if (is_postponed && lease.returns == 0) ++rate.failed;
-          if (!is_postponed && lease.returns > 0) ++rate.unfinished;
-        }
+    const auto* const windows = context_.storage.state().pops().tree().queues(group_, topic);
+    if (windows == nullptr) return rate;
+    const std::int64_t now_ms = context_.storage.store_time().passed_ms();
+    for (const auto& [id, window] : *windows) {
+      if (!window.attempt().empty()) result_.is_ordered = true;
+      for (const auto& [offset, lease] : window.leases()) {
+        if (waiting > 0 && waits_for_next_attempt(lease, now_ms)) --rate.unfinished;
+        if (lease.returns > 0) ++rate.unfinished;
       }
-    } else if (const auto* const config = state.topics().find(topic);
-               config && config->has_lites()) {
-      rate.failed += waiting;
     }
-    rate.delivered = std::max(rate.delivered, recent.sent_back);
-    rate.failed = std::min(rate.failed, rate.delivered);
+    // A few messages that always fail can make up most deliveries, so compare with the new ones.
+    const std::int64_t acknowledged = std::max<std::int64_t>(recent.acknowledged, 0);
+    if (2 * acknowledged > rate.delivered - recent.redelivered) return {};
+    // A redelivery stands for itself and the delivery before, unless it is acknowledged.
+    rate.failed = std::min(rate.failed + 2 * recent.redelivered, rate.delivered - acknowledged);
     return rate;
+  }
+
+  // An ordered push consumer retries by itself, and then sends the message to its retry topic.
+  std::int64_t recent_dead_letters(const std::string& topic, const DeliveryOutcomes& recent) {
+    if (online_ == nullptr || recent.dead + recent.dead_retries <= 0) return 0;
+    const std::string dlq = protocol::dlq_topic(group_);
+    const auto queue = queue_bounds(context_, dlq, 0);
+    if (queue && letter_origins_.empty()) {
+      for (QueueOffset end = queue->max; end > std::max(queue->min, queue->max - kLetterSamples);
+           end = end - 1) {
+        const auto copy = copy_at(QueuePlace{dlq, 0, end - 1});
+        if (copy && context_.clock.wall_ms() - copy->store_ms > kRecentLetterMs) break;
+        if (copy) letter_origins_.push_back(copy->origin);
+      }
+    }
+    const std::int64_t own = std::ranges::count(letter_origins_, topic);
+    if (own == 0) return 0;
+    const std::int64_t sampled = std::min(recent.dead_retries, std::ssize(letter_origins_));
+    if (sampled <= 0) return recent.dead;
+    const auto newest = std::span(letter_origins_).first(static_cast<std::size_t>(sampled));
+    return recent.dead + recent.dead_retries * std::ranges::count(newest, topic) / sampled;
+  }
+
+  std::string failure_text(const FailureRate& rate, const DeliveryOutcomes& recent,
+                           bool pops) const {
+    std::vector<std::string> parts;
+    if (rate.unfinished > 0)
+      parts.push_back(fmt::format("{} waiting for a retry", rate.unfinished));
+    const DeliveryOutcomes retries =
+        explainer_.progress_.recent_outcomes(group_, protocol::retry_topic(group_));
+    if (pops) {
+      parts.push_back(fmt::format("{} of the last {} deliveries were acknowledged",
+                                  std::max<std::int64_t>(recent.acknowledged, 0), rate.delivered));
+    } else if (retries.delivered == 0) {
+      parts.push_back(
+          fmt::format("{} of the last {} deliveries failed", rate.failed, rate.delivered));
+    } else {
+      parts.push_back(
+          fmt::format("{} of the last {} first deliveries failed", rate.failed, rate.delivered));
+      parts.push_back(
+          fmt::format("{} of the group's last {} retries failed",
+                      std::min(std::max(retries.sent_back, retries.dead), retries.delivered),
+                      retries.delivered));
+    }
+    if (rate.dead > 0) parts.push_back(fmt::format("{} became dead letters", rate.dead));
+    return fmt::format("{}", fmt::join(parts, "; "));
   }
 
   void add_dead_letters(const std::string& topic) {
@@ -344,9 +399,13 @@ class GroupExplainer::Survey {
     return MessageCopy(context_, *record);
   }
 
-  std::string id_at(const QueuePlace& place) {
+  std::optional<MessageCopy> copy_at(const QueuePlace& place) {
     const auto found = message_at(context_, lookup_, place.queue, place.queue_id, place.offset);
-    const auto copy = found ? copy_at(found->position) : std::nullopt;
+    return found ? copy_at(found->position) : std::nullopt;
+  }
+
+  std::string id_at(const QueuePlace& place) {
+    const auto copy = copy_at(place);
     return copy && may_see(copy->origin) ? copy->id : "";
   }
 
@@ -358,8 +417,9 @@ class GroupExplainer::Survey {
   const ConsumerGroup* const online_;
   protocol::GroupExplanation result_;
   std::set<std::string> notes_;
-  std::vector<std::string> hidden_;  // the topics that the user may not see
-  std::int64_t due_retries_ = 0;     // the lag in retry topics, until a topic has claimed it
+  std::vector<std::string> hidden_;          // the topics that the user may not see
+  std::vector<std::string> letter_origins_;  // of the newest dead letters, newest first
+  std::int64_t due_retries_ = 0;  // the lag in retry topics, until a topic has claimed it
   std::size_t queue_reasons_ = 0, bytes_read_ = 0;
 };
 

@@ -7,6 +7,7 @@
 #include "broker/common/recent_table.h"
 #include "broker/common/stats.h"
 #include "memory/estimates.h"
+#include "protocol/group_topics.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker {
@@ -14,7 +15,7 @@ namespace {
 
 constexpr std::chrono::seconds kProgressPeriod{2};
 constexpr std::size_t kSampledQueuesMax = 10'000;  // per period
-// A group's topics come and go with each heartbeat if its members disagree on them.
+// A group keeps its samples while its consumers restart.
 constexpr std::int64_t kProgressExpiryMs = 60'000;
 
 }  // namespace
@@ -123,10 +124,20 @@ bool ProgressSampler::sweep(WorkBudget& budget) {
 
 DeliveryOutcomes ProgressSampler::counters(const std::string& group,
                                            const std::string& topic) const {
-  const GroupTopicStats* const stats = context_.stats.find_group_topic(topic, group);
-  if (stats == nullptr) return {};
-  return {static_cast<std::int64_t>(stats->get_messages),
-          static_cast<std::int64_t>(stats->send_back_messages), stats->deliveries.repeated};
+  DeliveryOutcomes all;
+  if (const GroupTopicStats* const stats = context_.stats.find_group_topic(topic, group)) {
+    all = {static_cast<std::int64_t>(stats->get_messages),
+           static_cast<std::int64_t>(stats->send_back_messages), stats->deliveries.repeated,
+           static_cast<std::int64_t>(stats->dead_letters)};
+  }
+  if (const auto* const retries =
+          context_.stats.find_group_topic(protocol::retry_topic(group), group))
+    all.dead_retries = static_cast<std::int64_t>(retries->dead_letters);
+  all.acknowledged = all.delivered - all.redelivered - all.sent_back;
+  if (const auto* const windows = context_.storage.state().pops().tree().queues(group, topic)) {
+    for (const auto& [id, window] : *windows) all.acknowledged -= std::ssize(window.leases());
+  }
+  return all;
 }
 
 const ProgressSampler::TopicProgress* ProgressSampler::find(const std::string& group,

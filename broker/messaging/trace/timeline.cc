@@ -214,7 +214,8 @@ class Timeline {
         if (last == kSkipped) return;
         group.read_ms = time_ms;
         event = {time_ms, EventKind::kFilteredOut,
-                 explainer_.mismatch(source.group, source.topic, copy.properties).value_or(""),
+                 explainer_.mismatch(source.group, source.topic, copy.properties)
+                     .value_or("by an earlier filter"),
                  source.group};
         break;
       case kAcknowledged:

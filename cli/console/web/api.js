@@ -14,7 +14,10 @@ export class NotLoggedIn extends Error {}
 function explanation(status, text) {
   const [first, ...hints] = (text.match(/^\{"error":"(.*)"\}$/)?.[1] ?? text).trim().split('\n');
   const lines = [first, ...hints.filter(hint => /^\s*(gantry|Resume with): /.test(hint) || !hint.includes(' --'))];
-  return lines.map(line => translated(line.replace(/^gantry: /, ''))).join('\n').slice(0, 2000) || t`The request failed with HTTP status ${status}.`;
+  const groupPage = `${location.origin}${location.pathname}#groups/NAME`;
+  const ownGroup = hints.some(hint => hint.endsWith('gantry doctor --group NAME'))
+    ? [t`You may not see the whole cluster. Open your own group at ${groupPage}, or run: gantry doctor --group NAME`] : [];
+  return [...lines.map(line => translated(line.replace(/^gantry: /, ''))), ...ownGroup].join('\n').slice(0, 2000) || t`The request failed with HTTP status ${status}.`;
 }
 
 async function request(path, options = {}, ifUnanswered = '') {

@@ -6,6 +6,7 @@ import { t } from './language.js';
 const TITLES = {
   '': {
     'no-answer': t`Broker does not answer`,
+    'no-permission': t`No permission`,
     'no-leader': t`No leader`,
     'name-conflict': t`Broker name used twice`,
     'disk-full': t`Disk full`,
@@ -22,7 +23,8 @@ const TITLES = {
     'missed-messages': t`Deleted before consumption`,
     'lag': t`Consumer lag`,
     'no-consumers': t`No consumers`,
-    'stuck-consumer': t`Stuck consumer`,
+    'stuck-consumer': t`Slow or stuck consumer`,
+    'shared-client-id': t`Client ID used twice`,
     'filter-matches-nothing': t`Filter matches nothing`,
     'dead-letters': t`Dead letters`,
     'subscriptions-differ': t`Subscriptions differ`,

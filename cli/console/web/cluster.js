@@ -32,6 +32,7 @@ export function overview() {
   }
   async function load() {
     const { brokerSets, topics, groups } = await ask('top');
+    const unknown = brokerSets.some(set => set.error || !set.leader) && t`Unknown, because a broker set gives no data.`;
     return [
       ...findingsSummary(diagnosis()),
       plots.draw({ sent: sum(topics, 'inPerS'), delivered: sum(brokerSets, 'outPerS'), lag: sum(groups, 'lag') }),
@@ -45,12 +46,12 @@ export function overview() {
         [t`Topic`]: row => link('topics', row.topic),
         [t`In per second`]: row => row.inPerS,
         [t`Messages`]: row => row.messages,
-      }, { pageSize: 10, empty: t`No topics yet. Create one on the Topics page.` }),
+      }, { pageSize: 10, empty: unknown || t`No topics yet. Create one on the Topics page.` }),
       table(t`Consumer groups with the most lag`, largest(groups, 'lag'), {
         [t`Group`]: row => link('groups', row.group),
         [t`Out per second`]: row => row.outPerS,
         [t`Consumer lag`]: row => row.lag,
-      }, { pageSize: 10, empty: t`No consumer groups yet.` }),
+      }, { pageSize: 10, empty: unknown || t`No consumer groups yet.` }),
     ];
   }
   return { title: t`Overview`, load };

@@ -7,7 +7,8 @@ import { table } from './table.js';
 const TONES = { backlog: '', retrying: '', 'subscriptions-differ': 'problem' };
 
 const reasonTable = ({ reasons, upToDate }) => table(t`Why messages do not arrive`, reasons, {
-  [t`Reason`]: ({ reason, kind }) => badge(translated(reason), TONES[kind] ?? 'warning'),
+  [t`Reason`]: ({ reason, kind }) =>
+    badge(kind === 'stuck' ? t`slow or stuck` : translated(reason), TONES[kind] ?? 'warning'),
   [t`Where`]: row =>
     [row.topic, row.queue < 0 ? row.broker : queueName(row)].filter(Boolean).join(', '),
   [t`Detail`]: ({ detail, messageId, topic }) => prose(translated(detail), ' ',

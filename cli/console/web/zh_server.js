@@ -92,7 +92,20 @@ export const ZH_SERVER = {
   "Set dedup=true on every broker set.": "在每个 Broker 组上设置 dedup=true。",
   "One of its {} queues holds {} % of the messages, so one consumer gets that share of the work.": "它的 {0} 个队列中，有一个存放了 {1} % 的消息，这些都由同一个消费者处理。",
   "Choose sharding keys that spread better, or let its groups use POP.": "选择分布更均匀的分区键，或让消费者组使用 POP。",
-  "A consumer is stuck on topic {}: {}.": "有消费者卡在主题 {0} 上：{1!}。",
+  "A consumer is slow or stuck on topic {}: {}.": "有消费者在主题 {0} 上消费缓慢或卡住：{1!}。",
+  "Its members filter topic {} differently, so a message is lost if a member that rejects it asks first: {}.":
+    "其成员对主题 {0} 的过滤条件不同，若不需要某条消息的成员先来获取，该消息就会丢失：{1!}。",
+  "Only some of its members subscribe to topic {}, so only they get its messages: {}.":
+    "只有部分成员订阅了主题 {0}，因此只有它们能收到其消息：{1!}。",
+  "Several connections use the client ID {}. Consumers with one ID take the same queues, so messages can be duplicated or left waiting.":
+    "多个连接使用了客户端 ID {0}。ID 相同的消费者会分到相同的队列，消息可能重复或无人消费。",
+  "Give each consumer its own instanceName.": "为每个消费者设置不同的 instanceName。",
+  "No consumer is online, and the brokers know no topic of the group.": "没有在线的消费者，Broker 也不知道该组消费哪些主题。",
+  "If its consumers are running, check that their user may consume all their topics.":
+    "如果其消费者正在运行，请确认它们的用户有权消费所订阅的全部主题。",
+  "The broker refuses your user: {}.": "Broker 拒绝了您的用户：{0}。",
+  "Use a user who may see the whole cluster, or check one group: gantry doctor --group NAME":
+    "请使用有权查看整个集群的用户，或只检查一个消费者组：gantry doctor --group NAME",
   "Find the consumer and the message: gantry group describe {}": "找出该消费者和消息：gantry group describe {0}",
   "Its filter on topic {} may be wrong: {}.": "它在主题 {0} 上的过滤条件可能有误：{1!}。",
   "Compare its subscription with the tags and properties that producers set.": "将其订阅与生产者设置的 Tag 和属性进行对比。",
@@ -240,6 +253,12 @@ export const ZH_SERVER = {
   "none of the newest {} messages matches": "最新的 {0} 条消息均不匹配",
   "{} waiting for a retry": "{0} 条消息等待重试",
   "{} of the last {} deliveries failed": "最近 {1} 次投递中有 {0} 次失败",
+  "{} of the last {} first deliveries failed": "最近 {1} 次首次投递中有 {0} 次失败",
+  "{} of the group's last {} retries failed": "该组最近 {1} 次重试中有 {0} 次失败",
+  "{} of the last {} deliveries were acknowledged": "最近 {1} 次投递中有 {0} 次得到确认",
+  "{} became dead letters": "{0} 条消息成为死信",
+  "{} postponed for a retry or for more time": "{0} 条消息因等待重试或延长处理时间而被推迟",
+  "the client may have dropped it": "客户端可能已将其丢弃",
   "{} subscribes to '{}'": "{0!} 订阅了“{1}”",
   "{} does not subscribe": "{0!} 未订阅",
   "{} and {} more": "{0} 及另外 {1} 个成员",
@@ -261,6 +280,7 @@ export const ZH_SERVER = {
   "Not all filters were tested, because the messages are too large.":
     "消息过大，部分过滤条件未经测试。",
   "Only the subscriptions of {} members are shown.": "只显示了 {0} 个成员的订阅。",
+  "it has no leader": "它没有主节点",
   "{} gave no reasons: {}.": "{0} 未给出原因：{1!}。",
   "Only {} dead-letter topics were searched. Name the group.":
     "只搜索了 {0} 个死信主题。请指定消费者组。",

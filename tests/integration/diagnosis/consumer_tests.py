@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """The doctor, `group describe` and the trace name the cause of a consumer group's incident."""
 
+import re
+import subprocess
 import time
 
-from harness.diagnosis import Clinic, Consumer
+from harness.broker import BINARIES, send_ext
+from harness.diagnosis import SEND, Clinic, Consumer
 from harness.runner import test
 from harness.steady_clients import grpc_client
-from harness.tenants import login, rules
+from harness.tenants import Session, login, rules
 from harness.wait import until
 from rpc.client import Client, ok
+from wire import remoting
 
 
 @test("diagnosis.a-deployment-that-changes-a-filter")
@@ -52,6 +56,135 @@ def grpc_topics(context):
         ok(client.introduce(topic, "billing"))
     what = clinic.await_finding("subscriptions-differ", "group billing")
     assert "topic orders" in what and "first subscribes to '*'; second does not subscribe" in what, what
+    assert what.startswith("Only some of its members") and "lost" not in what, what
+    clinic.run("doctor", "--group", "billing")
+    for name, tag in (("third", "A"), ("fourth", "B")):
+        clients.append(Consumer(clinic.broker, "tags", name).join({"orders": tag}, way="CONSUME_POP"))
+    assert "a message is lost if a member that rejects it" in clinic.findings()["subscriptions-differ", "group tags"]
+
+
+@test("diagnosis.lag-does-not-depend-on-the-last-heartbeat")
+def stranded(context):
+    clinic = Clinic(context)
+    members = {topic: Consumer(clinic.broker, "billing", topic) for topic in ("orders", "refunds")}
+    for topic, member in members.items():
+        clinic.topic(topic, 2)
+        member.join({topic: "A"})
+        clinic.put(topic, 3, queue=1, TAGS="A")
+        clinic.put(topic, 2, queue=1, TAGS="B")
+    for topic in 2 * list(members):
+        members[topic].join({topic: "A"})
+        described = clinic.json("group", "describe", "billing")
+        assert described["lagByTopic"] == {"orders": 3, "refunds": 3} and len(described["queues"]) == 4, described
+        assert [one["lag"] for one in clinic.json("group", "list")["groups"]] == [6]
+    members["orders"].leave()
+    members["refunds"].join({"refunds": "A"})
+    assert clinic.json("group", "describe", "billing")["lagByTopic"] == {"refunds": 3}
+
+
+@test("diagnosis.groups-whose-messages-become-dead-letters-at-once")
+def dead_at_once(context):
+    clinic = Clinic(context)
+    for topic in ("orders", "refunds"):
+        clinic.topic(topic)
+        clinic.put(topic, 5)
+    ordered = Consumer(clinic.broker, "ordered").join({"orders": "*", "refunds": "*"})
+    for topic in ("orders", "refunds"):
+        ordered.commit(topic, len(ordered.pull(topic)))
+    for _ in range(5):
+        fields = send_ext("%RETRY%ordered", 0, remoting.properties_text({"RETRY_TOPIC": "refunds"}))
+        ordered.must(SEND, b"x", **{**fields, "j": 2, "l": 1})
+    fifo = Consumer(clinic.broker, "fifo").join({"orders": "*"})
+    for record, receipt in zip(ordered.pull("orders"), fifo.pop_many("orders", 5), strict=True):
+        fifo.must(36, group="fifo", offset=record["physicalOffset"], delayLevel=-1)
+        fifo.acknowledge("orders", receipt)
+    found = clinic.findings()
+    assert "refunds: 5 of the last 5 deliveries failed; 5 became dead" in found["failing-consumer", "group ordered"], found
+    assert "5 of the last 5 deliveries failed; 5 became dead" in found["failing-consumer", "group fifo"], found
+    assert clinic.reasons("ordered") == ["failing", "dead-letters"]
+
+
+@test("diagnosis.groups-that-only-look-failing")
+def not_failing(context):
+    clinic = Clinic(context)
+    clinic.topic("orders")
+    clinic.put("orders", 20)
+    renews, recovers, poisoned = (
+        Consumer(clinic.broker, name).join({"orders": "*"}) for name in ("renews", "recovers", "poisoned")
+    )
+    for receipt in renews.pop_many("orders", 20):
+        renews.postpone("orders", receipt)
+
+    def consume(member, count, failures, invisible_ms=100):
+        for n, receipt in enumerate(member.pop_many("orders", count)):
+            if n < failures:
+                member.postpone("orders", receipt, invisible_ms)
+            else:
+                member.acknowledge("orders", receipt)
+
+    consume(recovers, 20, 20)
+    consume(recovers, 20, 3, 3600_000)
+    consume(poisoned, 20, 4)
+    for _ in range(6):
+        consume(poisoned, 4, 4)
+    consume(poisoned, 4, 4, 3600_000)
+    assert "failing-consumer" not in {check for check, _ in clinic.findings()}
+    details = [one["detail"] for one in clinic.json("group", "describe", "renews")["reasons"]]
+    assert "20 postponed for a retry or for more time" in details, details
+
+
+@test("diagnosis.retries-are-counted-apart")
+def retries_apart(context):
+    clinic = Clinic(context)
+    clinic.topic("orders")
+    clinic.put("orders", 6)
+    member = Consumer(clinic.broker, "billing").join({"orders": "*", "%RETRY%billing": "*"})
+    for n, record in enumerate(member.pull("orders")):
+        member.must(36, group="billing", offset=record["physicalOffset"], delayLevel=18 if n else 1)
+    until("the retry", lambda: member.pull("%RETRY%billing"))
+    what = clinic.findings()["failing-consumer", "group billing"]
+    assert "6 of the last 6 first deliveries failed; 0 of the group's last 1 retries failed" in what, what
+
+
+@test("diagnosis.members-with-one-id-and-a-group-that-never-joined")
+def membership(context):
+    clinic = Clinic(context, sets="ab")
+    clinic.topic("orders")
+    members = [Consumer(broker, "billing").join({"orders": "*"}) for broker in clinic.brokers]
+    assert clinic.findings() == {}
+    members.append(Consumer(clinic.broker, "billing").join({"orders": "*"}))
+    assert "client ID billing@1" in clinic.findings()["shared-client-id", "group billing"]
+    assert len(clinic.json("group", "describe", "billing")["members"]) == 2
+    clinic.run("group", "create", "refused")
+    assert not clinic.json("group", "describe", "refused")["upToDate"]
+    assert set(clinic.findings("--group", "refused")) == {("no-consumers", "group refused")}
+
+
+@test("diagnosis.a-broker-set-without-a-leader-is-not-overlooked")
+def leaderless(context):
+    clinic = Clinic(context)
+    clinic.topic("orders")
+    member = Consumer(clinic.broker, "billing").join({"orders": "*"})
+    assert clinic.json("group", "describe", "billing")["upToDate"]
+    follower = Session(clinic.names.address, None)
+    table = {"topicConfigTable": {}, "dataVersion": {"counter": 1, "timestamp": 1}}
+    follower.must(103, {"topicConfigSerializeWrapper": table, "filterServerList": []}, brokerName="broker-z", brokerId=1,
+                  brokerAddr=clinic.broker.grpc, haServerAddr="", clusterName="DefaultCluster", compressed="false")  # fmt: skip
+    described = clinic.json("group", "describe", "billing")
+    assert not described["upToDate"] and described["notes"] == ["broker-z gave no reasons: it has no leader."], described
+    assert set(clinic.findings("--group", "billing")) == {("no-leader", "broker set broker-z")}
+    member.leave()
+
+
+@test("diagnosis.mistyped-traces")
+def mistyped(context):
+    clinic = Clinic(context)
+    clinic.topic("orders")
+    clinic.put("orders", KEYS="key")
+    clinic.run("group", "create", "billing")
+    assert "stored" in clinic.run("message", "trace", "key", "--group", "billing").stdout
+    assert "group biling does not exist" in clinic.run("message", "trace", "key", "--group", "biling", status=3).stderr
+    assert "Did you mean 'gantry message trace'?" in clinic.run("trace", "key", status=2).stderr
 
 
 @test("diagnosis.groups-that-fail-every-message")
@@ -65,21 +198,24 @@ def failing(context):
     healthy.must(36, group="healthy", offset=healthy.pull("orders")[0]["physicalOffset"], delayLevel=18)
     healthy.commit("orders", 20)
     push.fail_all("orders")
-    for receipt in postpones.pop("orders", 60_000):
-        postpones.postpone("orders", receipt)
+    for invisible_ms in (100, 3600_000):
+        for receipt in postpones.pop_many("orders", 20):
+            postpones.postpone("orders", receipt, invisible_ms)
     for _ in range(3):
         until("a delivery", lambda: silent.pop("orders", 100))
     client = Client(clinic.broker.grpc)
     ok(client.introduce("orders", "grpc"))
     client.receive("orders", "grpc", wait=1)
     clinic.run("group", "reset-offset", "grpc", "--topic", "orders", "--to", "earliest", "--yes")
-    for message in client.take("orders", "grpc", 20):
-        client.hide("grpc", message, 3600)
+    for seconds in (1, 3600):
+        for message in client.take("orders", "grpc", 20):
+            client.hide("grpc", message, seconds)
 
     groups = ("push", "postpones", "silent", "grpc")
     found = clinic.findings()
     assert set(found) == {("failing-consumer", f"group {group}") for group in groups}, found
     assert "20 waiting for a retry; 20 of the last 20 deliveries failed" in found["failing-consumer", "group push"]
+    assert "20 waiting for a retry; 0 of the last 40 deliveries were ack" in found["failing-consumer", "group postpones"]
     for group in groups:
         assert clinic.reasons(group)[0] == "failing", group
     described = clinic.json("group", "describe", "healthy")
@@ -131,6 +267,15 @@ def team(context):
     assert ("limit-reached", "group billing") in clinic.findings("--group", "billing", user=viewer)
     for words in ("group describe payroll", "group describe nobody", "doctor --group payroll", "group list"):
         assert "NO_PERMISSION" in clinic.run(*words.split(), user=shop, status=1).stderr
+    for words in ("doctor", "top", "cluster", "group list"):
+        done = clinic.run(*words.split(), user=shop, status=1)
+        assert "gantry doctor --group NAME" in done.stderr, done
+        assert not re.search("no-answer|no response|not respond", done.stdout + done.stderr), done
+    assert clinic.run("doctor", "--group", "billing", user=shop).stdout.endswith("\nGroup: billing. Findings: 1.\n")
+    listing = [BINARIES / "gantry-compat", "mqadmin", "clusterList", "-n", clinic.names.address]
+    as_shop = {"GANTRY_USER": shop[0], "GANTRY_PASSWORD": shop[1]}
+    done = subprocess.run(listing, capture_output=True, text=True, timeout=60, check=True, env=as_shop)
+    assert "broker-a" in done.stdout and "NO_PERMISSION" in done.stderr, done
     assert "does not exist" in clinic.run("group", "describe", "billing-typo", user=shop, status=None).stderr
     assert "billing-typo" not in clinic.run("group", "list").stdout
 

@@ -14,6 +14,7 @@ from harness.wait import until
 from wire import remoting
 
 CHANGE_INVISIBLE_TIME, LOCK_QUEUES, UNREGISTER_CLIENT, CREATE_TOPIC, SEND, PULL = 200053, 41, 35, 17, 310, 11
+ACKNOWLEDGE = 200051
 # These describe the test's machine and setup.
 BACKGROUND = ("disk-full", "disk-filling", "auto-create", "no-failover", "open-access", "clocks")
 
@@ -23,7 +24,7 @@ class Consumer(Session):
         super().__init__(broker.address, user)
         self.group, self.id = group, f"{group}@{name}"
 
-    def join(self, filters, kind="TAG"):
+    def join(self, filters, kind="TAG", way="CONSUME_PASSIVELY"):
         """`filters`: by topic."""
         subscriptions = [
             {"topic": topic, "subString": text, "expressionType": kind, "subVersion": time.time_ns()}
@@ -31,7 +32,7 @@ class Consumer(Session):
         ]
         consumer = {
             "groupName": self.group,
-            "consumeType": "CONSUME_PASSIVELY",
+            "consumeType": way,
             "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
             "subscriptionDataSet": subscriptions,
         }
@@ -62,8 +63,16 @@ class Consumer(Session):
             for offset in offsets
         ]
 
-    def postpone(self, topic, receipt):
-        assert self.ask(CHANGE_INVISIBLE_TIME, topic, self.group, **receipt, invisibleTime=3600_000).code == 0
+    def postpone(self, topic, receipt, invisible_ms=3600_000):
+        assert self.ask(CHANGE_INVISIBLE_TIME, topic, self.group, **receipt, invisibleTime=invisible_ms).code == 0
+
+    def acknowledge(self, topic, receipt):
+        assert self.ask(ACKNOWLEDGE, topic, self.group, **receipt).code == 0
+
+    def pop_many(self, topic, count):
+        receipts = []
+        until(f"{count} deliveries", lambda: receipts.extend(self.pop(topic, 60_000)) or len(receipts) >= count)
+        return receipts
 
     def lock(self, topic):
         queue = {"topic": topic, "brokerName": "broker-a", "queueId": 0}

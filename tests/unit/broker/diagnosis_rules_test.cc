@@ -72,10 +72,19 @@ TEST(Loss, DependsOnWhoGotTheMessageAndHowItFilters) {
 
 TEST(FailureRate, NeedsSeveralMessagesAndHalfOfTheDeliveries) {
   EXPECT_TRUE(is_failing({.unfinished = 3, .failed = 5, .delivered = 10}));
-  EXPECT_FALSE(is_failing({.unfinished = 2, .failed = 10, .delivered = 10}));
+  EXPECT_FALSE(is_failing({.unfinished = 2, .failed = 9, .delivered = 10}));
+  EXPECT_TRUE(is_failing({.unfinished = 2, .failed = 2, .delivered = 2}));
+  EXPECT_FALSE(is_failing({.unfinished = 1, .failed = 10, .delivered = 10}));
+  EXPECT_TRUE(is_failing({.failed = 3, .delivered = 3, .dead = 3}));
   EXPECT_FALSE(is_failing({.unfinished = 1000, .failed = 4, .delivered = 10}));
-  EXPECT_FALSE(is_failing({.unfinished = 9}));
-  EXPECT_TRUE(is_failing({.unfinished = 10}));
+}
+
+TEST(FailureRate, ANewLeaderNeedsItsOwnEvidence) {
+  EXPECT_FALSE(is_failing({.unfinished = 1000}));
+  EXPECT_FALSE(is_failing({.unfinished = 1000, .failed = 1, .delivered = 2}));
+  OutcomeWindow window(0);
+  window.sample({.acknowledged = -50}, 0);
+  EXPECT_EQ(window.recent({.delivered = 20, .acknowledged = -32}).acknowledged, 18);
 }
 
 TEST(OutcomeWindow, ForgetsOldDeliveriesOnlyWhenThereAreNewOnes) {

@@ -89,7 +89,24 @@ TEST_F(GroupExplainerTest, TellsAFewRetriesFromAFailingGroup) {
       reasons(),
       ElementsAre("failing T: 20 waiting for a retry; 20 of the last 20 deliveries failed"));
   rig_.restart();
-  EXPECT_THAT(reasons(), ElementsAre("failing T: 20 waiting for a retry"));
+  EXPECT_THAT(reasons(), ElementsAre("retrying T: 20 waiting for a retry"));
+}
+
+TEST_F(GroupExplainerTest, OnlyRecentDeadLettersMakeAGroupFailing) {
+  join("a", {{"T", "*"}});
+  const std::vector<Sent> sent = put_many(5);
+  pull("a");
+  for (const Sent& one : sent) send_back(one, -1);
+  commit(5);
+  const std::string letters = "dead letters %DLQ%G: 5 in the dead-letter queue";
+  EXPECT_THAT(
+      reasons(),
+      ElementsAre("failing T: 5 of the last 5 deliveries failed; 5 became dead letters", letters));
+  for (int minute = 0; minute < 6; ++minute) {
+    rig_.clock.move(std::chrono::minutes(1));
+    join("a", {{"T", "*"}});
+  }
+  EXPECT_THAT(reasons(), ElementsAre(letters));
 }
 
 TEST_F(GroupExplainerTest, RestartsTheClockOfAGroupThatWasOffline) {

@@ -39,6 +39,21 @@ TEST_F(TimelineTest, FollowsAMessageToItsCommit) {
               ElementsAre(EventKind::kStored, EventKind::kDelivered, EventKind::kCommitted));
 }
 
+TEST_F(TimelineTest, SaysThatAClientDropsOtherTags) {
+  join("a", {{"T", "A"}});
+  put("k", "B");
+  pull("a");
+  commit(1);
+  EXPECT_EQ(state("k"), "committed: the client may have dropped it; tag 'B' is not in 'A'");
+}
+
+TEST_F(TimelineTest, NamesAFilterThatNoLongerApplies) {
+  join("a", {{"T", "B"}});
+  put("k", "B");
+  pull("a", "A");
+  EXPECT_EQ(traces("k").messages.at(0).events.at(1).detail, "by an earlier filter");
+}
+
 TEST_F(TimelineTest, DoesNotCallAFailedMessageCommitted) {
   join("a", {{"T", "*"}});
   const Sent retried = put("retried"), dead = put("dead");

@@ -90,6 +90,11 @@ TEST(DoctorRules, AStuckQueueIsNoFindingIfItsCauseIsOne) {
             "stuck-consumer");
 }
 
+TEST(DoctorRules, ARefusalIsNotSilence) {
+  const std::string found = checks({.brokers = {{.error = "broker: no (NO_PERMISSION, 16)"}}});
+  EXPECT_TRUE(found.contains("no-permission") && !found.contains("no-answer")) << found;
+}
+
 TEST(DoctorRules, AnOpenTransactionIsOverdueAfterTwoChecksOrALongTime) {
   const auto of = [](std::int64_t age_ms, std::int32_t checked, std::int64_t total = 1) {
     return checks(
