@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <set>
 
 #include "protocol/consumer_running_info.h"
 
@@ -58,13 +59,15 @@ std::expected<GroupMembers, Failure> collect_members(Context& context, const std
     all.type = consumers->consume_type;
     all.model = consumers->message_model;
     all.subscriptions.merge(consumers->subscription_table);
-    // Each broker lists the same members. Within one list, a repeated id is another member.
-    std::map<std::string, std::ptrdiff_t> listed;
+    // Each broker lists the same members. Within one list, an id at another address is another
+    // member.
+    std::map<std::string, std::set<std::string>> addresses;  // by id
     for (protocol::ClientConnection& member : consumers->connection_set) {
+      std::set<std::string>& own = addresses[member.client_id];
+      own.insert(member.client_addr);
       if (std::ranges::count(all.members, member.client_id,
-                             &protocol::ClientConnection::client_id) < ++listed[member.client_id]) {
+                             &protocol::ClientConnection::client_id) < std::ssize(own))
         all.members.push_back(std::move(member));
-      }
     }
   }
   std::ranges::sort(all.members, {}, &protocol::ClientConnection::client_id);
