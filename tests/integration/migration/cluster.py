@@ -43,7 +43,8 @@ class OldCluster:
     def _start(self, name, main, settings, proxy_port=None):
         home = self.context.work / name
         home.mkdir(exist_ok=True)
-        command = java_command(install.jars("apache-proxy" if proxy_port else self.jars), home, main, settings, *Apache.broker_jvm)
+        jars = install.jars("apache-proxy" if proxy_port else self.jars)
+        command = java_command(jars, home, main, settings, *Apache.broker_jvm)
         if proxy_port:
             *java, _, _, file = command
             proxy = {"rocketMQClusterName": "DefaultCluster", "grpcServerPort": proxy_port, "remotingListenPort": free_port()}
