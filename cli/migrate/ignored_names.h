@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The values of `gantry migrate --ignore`. Each is a name, or a name with its subject, such as
+// The values of a migration step's --ignore. Each is a name, or a name with its kind, such as
 // `group:orders`.
 #pragma once
 
