@@ -155,7 +155,7 @@ def on_release_4(context: Context) -> None:
     until("the message", lambda: bodies(pages(run, "orders", "--body", "exp")) == ["expired"])
     assert bodies(pages(run, "orders", "--from", "1h ago", "--to", "now")) == ["expired", "paid"]
     assert bodies(pages(run, "orders", "--from", "now") + pages(run, "orders", "--to", "1h ago")) == []
-    until("the timers", lambda: run("timer", "list", status=None).returncode == 0)  # RocketMQ 4 fails just after its start
+    run("timer", "list")
     run("producer", "list")
     run("broker", "set", "fileReservedTime=99")
     assert parsed(run, "broker", "get", "fileReservedTime")["brokers"][0]["settings"] == {"fileReservedTime": "99"}

@@ -45,7 +45,7 @@ def offsets_go_on(context):
 
 @test("light-queues.unacknowledged-messages-outlive-retention")
 def unacknowledged(context):
-    _, client = started(context, *ENABLED, *SMALL_FILES, topics=("home",))
+    _, client = started(context, *ENABLED, *SMALL_FILES, "messageDelayLevel=1s", topics=("home",))  # copies wait that long
     readers = [(DOOR, "plain"), (DOOR, "%LMQ%phone"), ("%LMQ%home/../+", "plain"), ("%LMQ%" + "x" * 250, "%LMQ%a/b+c")]
     publish(client, b"open", *(queue for queue, _ in readers))
     for round_number in range(3):
@@ -64,7 +64,7 @@ def unacknowledged(context):
 
 @test("waiting.ordered-pop-is-not-stranded-by-retention")
 def ordered(context):
-    _, client = started(context, *SMALL_FILES)
+    _, client = started(context, *SMALL_FILES, "messageDelayLevel=1s")  # the copy waits that long
     client.group("fifo", consumeMessageOrderly=True)
     client.send("Later", b"open")
     for group in ("fifo", "undeclared"):

@@ -118,7 +118,7 @@ def settings(context):
     user = 'initAuthenticationUser={"username":"admin","password":"admin-password"}'
     store = "authenticationMetadataProvider=org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider"
     spelled = ("fileReservedTime=+168", "maxMessageSize=08388608", "authenticationEnabled=TRUE")
-    old = OldCluster(context, "apache", *spelled, user, store)
+    old = OldCluster(context, "apache", *spelled, user, store, user=("admin", "admin-password"))
     old.add_gantry("new-a")
     assert old.tool("migrate", "copy", status=None).returncode != 0, "RocketMQ reads TRUE as true"
     said = old.tool("migrate", "copy", status=1, env={"GANTRY_USER": "admin", "GANTRY_PASSWORD": "admin-password"}).stderr

@@ -20,8 +20,8 @@ LEVELS = "messageDelayLevel=8s 1s 8s 8s 1h"
 
 
 class OldCluster:
-    def __init__(self, context, jars, *settings, brokers=("old-a",), proxy_port=None):
-        """With `proxy_port`, the broker runs as with --enable-proxy."""
+    def __init__(self, context, jars, *settings, brokers=("old-a",), proxy_port=None, user=None):
+        """With `proxy_port`, the broker runs as with --enable-proxy. `user` is its administrator, if it needs one."""
         self.context, self.jars, self.processes, self.addresses = context, jars, {}, {}
         self.port = free_port()
         self.namesrv = f"127.0.0.1:{self.port}"
@@ -39,6 +39,7 @@ class OldCluster:
         for name in brokers:
             self._wait_for_boot(name)
             self.wait_for_registration(name)
+            self._wait_for_statistics(name, user)
 
     def _start(self, name, main, settings, proxy_port=None):
         home = self.context.work / name
@@ -57,6 +58,11 @@ class OldCluster:
         process = self.processes[name]
         until(name, lambda: re.search("boot success|startup successfully", process.log.read_text()) or not process.alive(), 240)
         assert process.alive(), process.log.read_text()
+
+    def _wait_for_statistics(self, name, user):
+        """RocketMQ fails this request until it has taken its first sample."""
+        with self.connect(name, user) as client:
+            until("its statistics", lambda: client.call(request_codes.GET_BROKER_RUNTIME_INFO).code == 0, 60)
 
     def wait_for_registration(self, name):
         def is_listed():

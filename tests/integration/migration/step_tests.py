@@ -99,7 +99,7 @@ def check_rights_of_billing(broker):
 
 @test("migrate.users-of-5.5")
 def users(context):
-    old, admin = OldCluster(context, "apache", *USERS, *SECURED), signed_by(*ADMIN)
+    old, admin = OldCluster(context, "apache", *USERS, *SECURED, user=ADMIN), signed_by(*ADMIN)
     for topic in ("orders", "secrets"):
         old.tool("topic", "create", topic, **admin)
     with old.connect(user=ADMIN) as client:
@@ -134,7 +134,7 @@ def plain_acl(context):
         f"accounts:\n- {{accessKey: {ADMIN[0]}, secretKey: {ADMIN[1]}, admin: true}}\n"
         "- {accessKey: billing, secretKey: billing-password, topicPerms: [orders=PUB]}\n"
     )
-    old, admin = OldCluster(context, "apache-4.9", "aclEnable=true"), signed_by(*ADMIN)
+    old, admin = OldCluster(context, "apache-4.9", "aclEnable=true", user=ADMIN), signed_by(*ADMIN)
     with old.connect(user=ADMIN) as client:
         for topic in ("orders", "secrets"):
             create_topic(client, topic)
