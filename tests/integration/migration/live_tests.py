@@ -108,7 +108,8 @@ def migrate_under_load(context, servers, client_jars, *more_topics):
 
     old.tool("migrate", "back", "--keep-order", SETTLE)
     until("Gantry to drain", lambda: old.status("--back", "--ignore=kind:broadcast")["drained"], 180)
-    terminal.run(f"{switch} --keep-order {SETTLE}\n{switch}")
+    terminal.run(f"{switch} --keep-order {SETTLE}")
+    terminal.run(f"{switch} --settle=4s")
     until("RocketMQ to drain", lambda: old.status("--ignore=kind:broadcast")["drained"], 240)
     terminal.run(f"{finish} --ignore kind:broadcast {SETTLE}")
     for name in old.addresses:

@@ -148,8 +148,9 @@ final class MqadminTests {
         producer.setEnableTrace(true);
         producer.start();
         SendResult sent = producer.send(Case.message(topic, "T", "traced"));
-        String output =
-            tool.until(o -> o.contains("Pub"), "queryMsgTraceById", "-i", sent.getMsgId());
+        // A broker that records deliveries shows its own line until the client's trace arrives.
+        String output = tool.until(o -> o.contains(producer.getProducerGroup()),
+            "queryMsgTraceById", "-i", sent.getMsgId());
         List<String> row = Mqadmin.rows(output).get(0);
         Check.equal(row.subList(0, 2), List.of("Pub", producer.getProducerGroup()), "trace");
         Check.equal(row.get(row.size() - 1), "success", "status of the trace");
