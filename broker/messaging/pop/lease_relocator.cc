@@ -11,12 +11,12 @@
 namespace gantry::broker {
 namespace {
 
-// The shortest delay level that outlasts the lease, or else the longest.
-std::int32_t level_after(const MessagingContext& context, const state::PopLease& lease) {
+// The longest delay level that ends within the lease, or else the shortest.
+std::int32_t level_within(const MessagingContext& context, const state::PopLease& lease) {
   const auto& levels = context.storage.delay_levels();
   const std::int64_t left_ms = lease.visible_ms - context.storage.store_time().passed_ms();
   std::int32_t level = 1;
-  while (level < levels.max_level() && levels.delay_ms(level) < left_ms) ++level;
+  while (level < levels.max_level() && levels.delay_ms(level + 1) <= left_ms) ++level;
   return level;
 }
 
@@ -52,7 +52,7 @@ void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position,
   }
   SendBackRequest message{.group = of.group,
                           .position = position,
-                          .delay_level = level_after(context_, lease),
+                          .delay_level = level_within(context_, lease),
                           .max_reconsume_times = std::numeric_limits<std::int32_t>::max(),
                           .relocates = true,
                           .returns = lease.returns,

@@ -15,7 +15,7 @@ class LeaseRelocator {
       : context_(context), clients_(clients), retries_(retries) {}
 
   // Copies the message at `position` to a retry topic that the group reads. The copy is delayed
-  // until the lease has ended, so retention spares it that long. If the group consumes in order, a
+  // for most of the lease, so retention spares it that long. If the group consumes in order, a
   // retry would arrive out of order, so the message is dead-lettered instead. In both cases, the
   // caller must then mark the original as acknowledged.
   void relocate(const state::QueueKey& of, LogPosition position, const state::PopLease& lease,

@@ -275,7 +275,7 @@ TEST_F(PopTest, BeforeALogFileGoesItsMessagesMoveToTheRetryTopic) {
 }
 
 TEST_F(PopTest, AMessageThatMovesDuringItsLeaseWaitsAsADelayedOne) {
-  rig_.config.message_delay_level = "1s 30s 2m 1h";
+  rig_.config.message_delay_level = "1s 5s 30s 2m";
   start();
   rig_.send("T", "kept");
   for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
