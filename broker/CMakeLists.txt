@@ -32,6 +32,7 @@ gantry_library(NAME broker_app
     control/admin/user_admin.cc
     control/registration/address_server.cc
     control/registration/namesrv_registrar.cc
+    control/registration/registration_encoding.cc
     control/registration/registration_parts.cc
     control/registration/store_host.cc
     control/replication/feature_level.cc
