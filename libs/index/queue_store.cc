@@ -188,7 +188,27 @@ bool QueueStore::gather_bounds(WorkBudget& budget) {
   return true;
 }
 
+// Called before a queue's end changes, so the first value is the one at begin_ends().
+void QueueStore::keep_end(std::string_view topic, std::int32_t queue_id,
+                          const ConsumeQueue& queue) {
+  if (ends_ && !ends_->is_complete)
+    ends_->ends[std::string(topic)].try_emplace(queue_id, queue.max().v);
+}
+
+bool QueueStore::gather_ends(WorkBudget& budget) {
+  if (!ends_ || ends_->is_complete) return true;
+  constexpr WorkBudget::Cost kCopyCost{300};
+  const auto copy = [&](std::string_view topic, std::int32_t id, const ConsumeQueue& queue) {
+    budget.spend(kCopyCost);
+    keep_end(topic, id, queue);
+  };
+  ends_->is_complete = walk(ends_->walk, budget, copy);
+  return ends_->is_complete;
+}
+
 void QueueStore::forget() {
+  WorkBudget all = WorkBudget::unlimited();
+  gather_ends(all);
   ++version_;
   last_found_.forget();
   by_name_.clear();
@@ -316,7 +336,9 @@ void QueueStore::continue_at(std::string_view topic, std::int32_t queue_id, Queu
       kLog.warn("removing queue {} of {} failed: {}", queue_id, topic, removed.error().message);
     }
   }
-  get(topic, queue_id).continue_at(end);
+  ConsumeQueue& queue = get(topic, queue_id);
+  keep_end(topic, queue_id, queue);
+  queue.continue_at(end);
 }
 
 void QueueStore::append(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
@@ -330,6 +352,7 @@ void QueueStore::append(std::string_view topic, std::int32_t queue_id, QueueOffs
     begin_anew(topic, queue_id, *queue, entry);
     queue = &get(topic, queue_id);
   }
+  if (ends_) keep_end(topic, queue_id, *queue);
   const bool was_dirty = queue->dirty();
   const bool is_new = offset >= queue->max();
   queue->append(offset, entry);
@@ -518,6 +541,7 @@ Result<void> QueueStore::remove_queue(TopicQueues& topic_queues, std::string_vie
   std::unique_ptr<ConsumeQueue>& queue = topic_queues.by_id[static_cast<std::size_t>(queue_id)];
   for (auto* list : {&dirty_, &unsynced_, &to_write_, &to_sync_}) std::erase(*list, queue.get());
   if (bounds_walk_) bounds_walk_->is_void = true;
+  keep_end(topic, queue_id, *queue);
   --queue_count_;
   ++version_;
   const std::unique_ptr<ConsumeQueue> removed = std::move(queue);

@@ -31,6 +31,13 @@ std::string join_pieces(std::deque<std::string>& pieces) {
   return whole;
 }
 
+backup::QueueEnds without_zeros(backup::QueueEnds ends) {
+  for (auto& [topic, queues] : ends.topics)
+    std::erase_if(queues, [](const auto& queue) { return queue.second == 0; });
+  std::erase_if(ends.topics, [](const auto& topic) { return topic.second.empty(); });
+  return ends;
+}
+
 }  // namespace
 
 void RecoverySchedule::begin_term(std::stop_token term_end) {
@@ -170,14 +177,9 @@ void RecoverySchedule::write(Writer::Source source) {
   };
   if (writer_->newest() != nullptr && writer_->newest()->state.position == end.v)
     return written({});
-  std::optional<backup::QueueEnds> ends;
-  if (source.range.begin > std::max(storage.log().begin(), storage.state().trim_position())) {
-    storage.queues().for_each([&topics = ends.emplace().topics](std::string_view topic,
-                                                                std::int32_t id,
-                                                                const index::ConsumeQueue& queue) {
-      if (queue.max().v > 0) topics[std::string(topic)][id] = queue.max().v;
-    });
-  }
+  const bool needs_ends =
+      source.range.begin > std::max(storage.log().begin(), storage.state().trim_position());
+  if (needs_ends) storage.queues().begin_ends();
   backup::Manifest manifest;
   manifest.made_ms = context_.clock.wall_ms();
   manifest.term = storage.log().term().v;
@@ -194,14 +196,21 @@ void RecoverySchedule::write(Writer::Source source) {
       (pieces->back().size() < kPieceBytes ? pieces->back() : pieces->emplace_back()).append(bytes);
     });
   };
-  auto upload = [source = std::move(source), manifest = std::move(manifest), ends = std::move(ends),
+  const auto ends = std::make_shared<std::optional<backup::QueueEnds>>();
+  const auto copy_ends = [&queues = storage.queues(), needs_ends, ends](WorkBudget& budget) {
+    if (!queues.gather_ends(budget)) return false;
+    if (needs_ends) *ends = {queues.take_ends()};
+    return true;
+  };
+  auto upload = [source = std::move(source), manifest = std::move(manifest), ends,
                  pieces](Writer& writer) mutable -> Result<void> {
     const std::string snapshot = join_pieces(*pieces);
     GANTRY_TRY(writer.read_files(source));
-    return writer.finish(source, std::move(manifest), snapshot, ends);
+    return writer.finish(source, std::move(manifest), snapshot,
+                         std::exchange(*ends, std::nullopt).transform(without_zeros));
   };
   is_busy_ = true;
-  encoding_.start({encode},
+  encoding_.start({copy_ends, encode},
                   [this, stop = term_end_, upload = std::move(upload), written]() mutable {
                     is_busy_ = false;
                     if (!stop.stop_requested()) run(std::move(upload), written);

@@ -88,6 +88,34 @@ TEST_F(QueueSlicesTest, ASyncCoversEverythingBeforeItsPosition) {
   }
 }
 
+TEST_F(QueueSlicesTest, TheEndsAreThoseAtTheStartOfTheCopy) {
+  append_to_all();
+  QueueStore::Ends expected;
+  store.for_each([&](std::string_view topic, std::int32_t id, const ConsumeQueue&) {
+    expected[std::string(topic)][id] = 1;
+  });
+  store.begin_ends();
+  append(99, 1);
+  append(kTopics, 0);
+  store.continue_at("empty", 2, QueueOffset(70));
+  expected["T100"][0] = expected["empty"][2] = 0;
+  ASSERT_TRUE(store.remove_topic("T98"));
+  EXPECT_GT(in_slices([&](WorkBudget& budget) { return store.gather_ends(budget); }), 2);
+  EXPECT_EQ(store.take_ends(), expected);
+}
+
+TEST_F(QueueSlicesTest, TheEndsSurviveAReloadDuringTheCopy) {
+  append_to_all();
+  store.begin_ends();
+  ASSERT_TRUE(store.clear());
+  append(0, 0);
+  append(0, 0);
+  EXPECT_EQ(in_slices([&](WorkBudget& budget) { return store.gather_ends(budget); }), 1);
+  const QueueStore::Ends ends = store.take_ends();
+  EXPECT_EQ(ends.size(), kTopics);
+  EXPECT_EQ(ends.at("T0").at(0), 1);
+}
+
 TEST_F(QueueSlicesTest, AFailedSyncForgetsNoQueue) {
   append_to_all();
   refused = "/q/T50/";
