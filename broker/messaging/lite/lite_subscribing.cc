@@ -16,6 +16,7 @@ namespace {
 
 constexpr Logger kLog("lite");
 constexpr std::chrono::seconds kSilencePeriod{10};
+constexpr WorkBudget::Cost kConsumerCost{500};
 
 using protocol::LiteAction;
 using protocol::ResponseCode;
@@ -103,7 +104,17 @@ struct LiteSubscribing::Plan {
 LiteSubscribing::LiteSubscribing(MessagingContext& context, GroupResolver& groups,
                                  LiteEvents& events)
     : LifecycleListener(context.lifecycle), context_(context), groups_(groups), events_(events) {
-  timer_ = context_.loop.every(kSilencePeriod, [this] { forget_silent(); });
+  timer_ = context_.loop.every(kSilencePeriod, [this] {
+    if (expiry_.is_running()) return;
+    expiry_.start({
+        [this, next = LiteConsumer()](WorkBudget& budget) mutable {
+          return unsubscribe_silent(next, budget);
+        },
+        [this, next = LiteConsumer()](WorkBudget& budget) mutable {
+          return forget_silent(next, budget);
+        },
+    });
+  });
 }
 
 void LiteSubscribing::change(const std::vector<protocol::LiteSubscription>& wanted,
@@ -321,33 +332,53 @@ void LiteSubscribing::on_following() {
   began_us_ = context_.clock.steady_us();
 }
 
-void LiteSubscribing::forget_silent() {
-  if (!context_.storage.leading()) return;
-  const std::int64_t limit =
-      context_.clock.steady_us() - context_.config.lite_subscription_check_timeout_ms * 1000;
-  std::erase_if(alive_, [&](const auto& entry) { return entry.second.steady_us < limit; });
+std::int64_t LiteSubscribing::silent_before_us() const {
+  return context_.clock.steady_us() - context_.config.lite_subscription_check_timeout_ms * 1000;
+}
+
+bool LiteSubscribing::unsubscribe_silent(LiteConsumer& next, WorkBudget& budget) {
+  if (!context_.storage.leading()) return true;
+  // This many changes fit into one command, even with the longest names and the smallest
+  // maxMessageSize.
+  constexpr std::size_t kPerCommand = 50;
+  const std::int64_t limit_us = silent_before_us();
   std::vector<state::LiteSubscriptionChange> silent;
-  for (const auto& [group, clients] : context_.storage.state().lite_subscriptions().all()) {
-    for (const auto& [name, client] : clients) {
-      const auto alive = alive_.find({group, name});
-      const std::int64_t seen_us = alive == alive_.end() ? began_us_ : alive->second.steady_us;
-      if (seen_us < limit) silent.push_back({group, name, client.topic, {}, {}, true});
+  const auto search = [&] {
+    const auto& groups = context_.storage.state().lite_subscriptions().all();
+    for (auto at = groups.lower_bound(next.group); at != groups.end(); ++at) {
+      const auto& [group, clients] = *at;
+      auto client = group == next.group ? clients.lower_bound(next.name) : clients.begin();
+      for (; client != clients.end(); ++client) {
+        next = {group, client->first};
+        if (budget.is_spent() || silent.size() == kPerCommand) return false;
+        budget.spend(kConsumerCost);
+        const auto alive = alive_.find(next);
+        if ((alive == alive_.end() ? began_us_ : alive->second.steady_us) >= limit_us) continue;
+        budget.spend(kConsumerCost, client->second.lites.size());
+        silent.push_back({group, client->first, client->second.topic, {}, {}, true});
+      }
     }
-  }
-  if (silent.empty()) return;
-  kLog.info("removing the lite topic subscriptions of {} inactive consumers", silent.size());
+    return true;
+  };
+  const bool is_complete = search();
+  if (silent.empty()) return is_complete;
+  static RateLimit limit(10'000);
+  kLog.info(limit, "removing the lite topic subscriptions of {} inactive consumers", silent.size());
   for (const state::LiteSubscriptionChange& change : silent) {
     alive_.erase({change.group, change.client});
     events_.forget({change.group, change.client});
   }
-  // This many changes fit into one command, even with the longest names and the smallest
-  // maxMessageSize.
-  constexpr std::size_t kPerCommand = 50;
-  for (std::span rest(silent); !rest.empty();) {
-    const std::size_t count = std::min(rest.size(), kPerCommand);
-    context_.storage.proposals().change_lite_subscriptions(rest.first(count), {});
-    rest = rest.subspan(count);
-  }
+  context_.storage.proposals().change_lite_subscriptions(silent, {});
+  return is_complete;
+}
+
+bool LiteSubscribing::forget_silent(LiteConsumer& next, WorkBudget& budget) {
+  const std::int64_t limit_us = silent_before_us();
+  auto at = alive_.lower_bound(next);
+  for (; at != alive_.end() && !budget.is_spent(); budget.spend(kConsumerCost))
+    at = at->second.steady_us < limit_us ? alive_.erase(at) : std::next(at);
+  if (at != alive_.end()) next = at->first;
+  return at == alive_.end();
 }
 
 }  // namespace gantry::broker

@@ -17,6 +17,7 @@
 #include "broker/messaging/lite/lite_events.h"
 #include "memory/memory_pressure.h"
 #include "protocol/lite.h"
+#include "runtime/slices.h"
 
 namespace gantry::broker {
 
@@ -49,7 +50,10 @@ class LiteSubscribing final : private LifecycleListener {
   void take_over(const protocol::LiteSubscription& wanted, const std::string& lite,
                  const protocol::SubscriptionGroupConfig& group, Plan& plan);
   void carry_out(Plan plan, WhenDone done);
-  void forget_silent();
+  std::int64_t silent_before_us() const;
+  // Each returns true after the last consumer, and otherwise sets `next`.
+  bool unsubscribe_silent(LiteConsumer& next, WorkBudget& budget);
+  bool forget_silent(LiteConsumer& next, WorkBudget& budget);
 
   MessagingContext& context_;
   GroupResolver& groups_;
@@ -58,6 +62,7 @@ class LiteSubscribing final : private LifecycleListener {
   memory::PressureLimit subscription_pressure_limit_,
       consumer_pressure_limit_{memory::Holds::kOfConnections};
   std::int64_t began_us_ = 0;  // the start of this term
+  runtime::Slices expiry_{context_.loop, context_.clock};
   std::unique_ptr<runtime::Timer> timer_;
   Lifetime lifetime_;
 };

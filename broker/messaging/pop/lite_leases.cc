@@ -61,29 +61,32 @@ void LiteLeases::check_moved(Walk walk, std::move_only_function<void(bool)> done
       }));
 }
 
-void LiteLeases::forget_acked() {
-  std::erase_if(found_, [&pops = context_.storage.state().pops()](const auto& entry) {
-    const auto& [of, offset] = entry.first;
-    const state::PopWindow* const window = pops.find(of.group, of.topic, of.queue_id);
-    return window == nullptr || window->find(offset) == nullptr;
-  });
+void LiteLeases::forget_acked(std::optional<Message>& next) {
+  if (!next) return;
+  constexpr WorkBudget::Cost kLookupCost{500};
+  WorkBudget budget(runtime::Slices::kSlice);
+  auto at = found_.lower_bound(*next);
+  for (; at != found_.end() && !budget.is_spent(); budget.spend(kLookupCost)) {
+    const auto& [of, offset] = at->first;
+    const auto* const window =
+        context_.storage.state().pops().find(of.group, of.topic, of.queue_id);
+    at = window == nullptr || window->find(offset) == nullptr ? found_.erase(at) : std::next(at);
+  }
+  next = at == found_.end() ? std::nullopt : std::optional(at->first);
 }
 
 void LiteLeases::relocate(LogPosition limit, std::move_only_function<void()> done) {
-  forget_acked();
   go_on({{{}, limit}, limit, std::move(done)});
 }
 
 void LiteLeases::move_before(const std::string& topic, LogPosition limit,
                              std::move_only_function<void(bool)> done) {
-  forget_acked();
   go_on({{topic, limit}, limit, [this, topic, limit, done = std::move(done)]() mutable {
            check_moved({topic, limit}, std::move(done));
          }});
 }
 
 void LiteLeases::release_gone() {
-  forget_acked();
   // No message lies before position 0, so the round relocates none.
   go_on({{{}, LogPosition(INT64_MAX)}, LogPosition(0), [] {}});
 }
@@ -99,6 +102,8 @@ void LiteLeases::go_on(Round round) {
   // The limit on disk or bucket reads to find one message. A lite topic's records form a linked
   // list, and reaching one can take 64 reads.
   constexpr int kFetchesMax = 128;
+  forget_acked(round.unchecked);
+  if (round.unchecked) return go_on_later(std::move(round));
   if (!context_.storage.leading()) return round.done();
   if (round.left.empty() && !round.walk.is_complete) {
     WorkBudget budget(runtime::Slices::kSlice);

@@ -55,6 +55,7 @@ class LiteLeases final : public RetentionHold {
     state::RowCursor next{};
     bool is_complete = false;
   };
+  using Message = std::pair<state::QueueKey, QueueOffset>;
   struct Round {
     Walk walk;
     LogPosition moves_before;
@@ -62,11 +63,13 @@ class LiteLeases final : public RetentionHold {
     std::vector<Lease> left{};  // of the current slice
     // The disk or bucket reads made so far for the current message, left.back().
     int fetches = 0;
+    // A round first drops acknowledged messages from the cache. This is the next one to check.
+    std::optional<Message> unchecked = Message();
   };
 
   std::vector<Lease> next_slice(Walk& walk, WorkBudget& budget) const;
   void check_moved(Walk walk, std::move_only_function<void(bool)> done);
-  void forget_acked();
+  void forget_acked(std::optional<Message>& next);
   void go_on(Round round);
   void go_on_later(Round round);
 
@@ -75,7 +78,7 @@ class LiteLeases final : public RetentionHold {
   LeaseRelocator& relocator_;
   LiteReader reader_;
   // Caches each message's position and topic, which take a log read to find out.
-  std::map<std::pair<state::QueueKey, QueueOffset>, Found> found_;
+  std::map<Message, Found> found_;
   Lifetime lifetime_;
 };
 
