@@ -190,19 +190,19 @@ bool QueueStore::gather_bounds(WorkBudget& budget) {
 
 // Called before a queue's end changes, so the first value is the one at begin_ends().
 void QueueStore::keep_end(std::string_view topic, std::int32_t queue_id,
-                          const ConsumeQueue& queue) {
+                          const ConsumeQueue& queue) const {
   if (ends_ && !ends_->is_complete)
     ends_->ends[std::string(topic)].try_emplace(queue_id, queue.max().v);
 }
 
-bool QueueStore::gather_ends(WorkBudget& budget) {
+bool QueueStore::gather_ends(WorkBudget& budget) const {
   if (!ends_ || ends_->is_complete) return true;
   constexpr WorkBudget::Cost kCopyCost{300};
   const auto copy = [&](std::string_view topic, std::int32_t id, const ConsumeQueue& queue) {
     budget.spend(kCopyCost);
     keep_end(topic, id, queue);
   };
-  ends_->is_complete = walk(ends_->walk, budget, copy);
+  ends_->is_complete = const_cast<QueueStore*>(this)->walk(ends_->walk, budget, copy);
   return ends_->is_complete;
 }
 

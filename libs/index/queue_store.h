@@ -77,9 +77,9 @@ class QueueStore {
   // Copies the end of every queue as it is at begin_ends(). Call gather_ends() until it returns
   // true; the queues may change in between. A queue that was empty or missing may have the end 0.
   using Ends = std::map<std::string, std::map<std::int32_t, std::int64_t>>;
-  void begin_ends() { ends_.emplace(EndsWalk{{}, {}, false}); }
-  bool gather_ends(WorkBudget& budget);
-  Ends take_ends() { return std::exchange(ends_, std::nullopt).value_or(EndsWalk{}).ends; }
+  void begin_ends() const { ends_.emplace(EndsWalk{{}, {}, false}); }
+  bool gather_ends(WorkBudget& budget) const;
+  Ends take_ends() const { return std::exchange(ends_, std::nullopt).value_or(EndsWalk{}).ends; }
 
   // The committed record's entry. Everything that ends at or below `record_end` has been appended.
   // A later record with offset 0 begins the queue anew: its topic was deleted and made again, and
@@ -168,7 +168,7 @@ class QueueStore {
   std::string bounds_path() const;
   std::string synced_bounds_path() const { return directory_ + ".bounds"; }
   bool gather_bounds(WorkBudget& budget);
-  void keep_end(std::string_view topic, std::int32_t queue_id, const ConsumeQueue& queue);
+  void keep_end(std::string_view topic, std::int32_t queue_id, const ConsumeQueue& queue) const;
   Result<SavedTopics> take_saved_bounds(const StoreStamp& stamp);
   Result<void> load_topic(const std::string& topic, const StoreStamp& stamp, bool writes_lost);
   std::string trash_directory() const { return directory_ + ".removed"; }
@@ -202,7 +202,7 @@ class QueueStore {
     Ends ends;
     bool is_complete;
   };
-  std::optional<EndsWalk> ends_;
+  mutable std::optional<EndsWalk> ends_;
   struct Weighing {
     Walk walk;
     std::size_t bytes = 0;
