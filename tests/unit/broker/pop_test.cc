@@ -55,6 +55,19 @@ class PopTest : public ::testing::Test {
                                   {{"consumerGroup", group}, {"topic", "T"}, {"queueId", "0"}});
     return std::stoll(std::string(answer.find("offset").value_or("-1")));
   }
+  // Lets the first log files expire, while the messages of `group` cannot move.
+  void expire_while_retries_are_refused(const std::string& group) {
+    const Fields read_only = {{"topic", "%RETRY%" + group + "_T"},
+                              {"defaultTopic", "TBW102"},
+                              {"readQueueNums", "1"},
+                              {"writeQueueNums", "1"},
+                              {"perm", "4"},
+                              {"topicFilterType", "SINGLE_TAG"}};
+    ASSERT_EQ(rig_.call(RequestCode::kUpdateAndCreateTopic, read_only).code, 0);
+    for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
+    rig_.clock.move(100h);
+    EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  }
 
   BrokerRig rig_;
 };
@@ -325,13 +338,7 @@ TEST_F(PopTest, AGroupWhoseMessagesCannotMoveHoldsUpNoOther) {
   for (const char* group : {"F", "G"}) {
     EXPECT_THAT(popped({{"consumerGroup", group}}), ElementsAre("kept"));
   }
-  const Fields read_only = {{"topic", "%RETRY%F_T"}, {"defaultTopic", "TBW102"},
-                            {"readQueueNums", "1"},  {"writeQueueNums", "1"},
-                            {"perm", "4"},           {"topicFilterType", "SINGLE_TAG"}};
-  ASSERT_EQ(rig_.call(RequestCode::kUpdateAndCreateTopic, read_only).code, 0);
-  for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
-  rig_.clock.move(100h);
-  EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  expire_while_retries_are_refused("F");
   EXPECT_TRUE(rig_.eventually([&] { return committed("G") == 1; }));
   EXPECT_EQ(committed("F"), 0);
   EXPECT_THAT(popped({{"consumerGroup", "F"}, {"maxMsgNums", "1"}}), ElementsAre("kept"))
@@ -348,13 +355,7 @@ TEST_F(PopTest, TheSearchBeforeATrimReachesLeasesBehindManyOtherGroups) {
   for (const char* group : {"Y", "Z"}) {
     ASSERT_THAT(popped({{"consumerGroup", group}}), ElementsAre("kept"));
   }
-  const Fields read_only = {{"topic", "%RETRY%Y_T"}, {"defaultTopic", "TBW102"},
-                            {"readQueueNums", "1"},  {"writeQueueNums", "1"},
-                            {"perm", "4"},           {"topicFilterType", "SINGLE_TAG"}};
-  ASSERT_EQ(rig_.call(RequestCode::kUpdateAndCreateTopic, read_only).code, 0);
-  for (LogPosition at; at.v < 3 * 16384;) at = rig_.send("T", std::string(1000, 'x')).position;
-  rig_.clock.move(100h);
-  EXPECT_EQ(rig_.call(RequestCode::kDeleteExpiredCommitLog).code, 0);
+  expire_while_retries_are_refused("Y");
   ASSERT_TRUE(rig_.eventually([&] { return committed("Z") == 1; }));
   for (int i = 0; i < kGroups; ++i) ASSERT_EQ(committed(fmt::format("A{}", i)), 1) << i;
   EXPECT_THAT(popped({{"consumerGroup", "Y"}, {"maxMsgNums", "1"}}), ElementsAre("kept"))
