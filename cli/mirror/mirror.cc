@@ -28,12 +28,15 @@ Outcome Mirror::refresh() {
   sources_ = *std::move(sources);
   targets_ = *std::move(targets);
   if (auto noted = note_leaderless_sources(); !noted) return noted;
-  const auto plans = make_plans();
+  auto plans = make_plans();
+  if (!plans) return std::unexpected(plans.error());
+  const std::size_t inspected = inspected_.size();
+  for (const Plan& plan : *plans) inspect_source(plan);
+  if (inspected_.size() > inspected) plans = make_plans();  // a source may hide its pops
   if (!plans) return std::unexpected(plans.error());
   auto before = std::exchange(mirrors_, {});
   bool has_new_topics = false;
   for (const Plan& plan : *plans) {
-    inspect_source(plan);
     const std::pair key(plan.config.topic_name, plan.from_set);
     if (auto known = before.extract(key); known && known.mapped().plan() == plan) {
       mirrors_.insert(std::move(known));
@@ -53,11 +56,11 @@ void Mirror::inspect_source(const Plan& plan) {
   const auto source = BrokerSettings::read(clusters_.source.broker(plan.from_address));
   if (!source && may_pass(source.error())) return;
   Source& known = inspected_[plan.from_address];
-  if (!source) return warn_of_hidden_pops(plan, "its configuration is not readable");
+  if (!source) return note_hidden_pops(plan, "its configuration is not readable");
   known.has_pop_timers = !source->is_gantry() && source->is_on("timerWheelEnable");
   for (const char* key : {"popConsumerKVServiceEnable", "timerRocksDBEnable"}) {
     if (!source->is_gantry() && source->is_on(key))
-      warn_of_hidden_pops(plan, fmt::format("it has {}=true", key));
+      note_hidden_pops(plan, fmt::format("it has {}=true", key));
   }
   const auto target = BrokerSettings::read(clusters_.target.broker(plan.to_address));
   if (!target) return;
@@ -68,12 +71,13 @@ void Mirror::inspect_source(const Plan& plan) {
   }
 }
 
-void Mirror::warn_of_hidden_pops(const Plan& plan, std::string_view why) const {
-  if (choice_.with_retries) return;
+// The source returns such a message through a retry topic when its lease ends.
+void Mirror::note_hidden_pops(const Plan& plan, std::string_view why) {
+  if (std::exchange(inspected_[plan.from_address].hides_pops, true) || choice_.with_retries) return;
   clusters_.target.warn(
-      fmt::format("the unacknowledged POP messages of {} cannot be seen, because {}; if groups use "
-                  "POP or gRPC, "
-                  "add --retries",
+      fmt::format("the unacknowledged POP messages of {} cannot be seen, because {}; they are "
+                  "copied when their "
+                  "invisible time ends, so keep the mirror running until then",
                   plan.from_set, why));
 }
 
@@ -93,12 +97,10 @@ Outcome Mirror::note_leaderless_sources() {
 std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
   auto topics = collect_topics(clusters_.source, sources_);
   if (!topics) return std::unexpected(topics.error());
-  const TopicMap all = choice_.with_retries ? *topics : TopicMap();
+  const TopicMap all = *topics;
   keep_own_topics(*topics);
   std::erase_if(*topics, [&](const auto& entry) { return !choice_.wants(entry.first); });
-  if (choice_.with_retries) {
-    if (auto added = add_group_topics(all, *topics); !added) return std::unexpected(added.error());
-  }
+  if (auto added = add_group_topics(all, *topics); !added) return std::unexpected(added.error());
   topics_ = topics->size();
   std::vector<Plan> plans;
   for (const auto& [name, topic] : *topics) {
@@ -124,12 +126,18 @@ Outcome Mirror::add_group_topics(const TopicMap& all, TopicMap& chosen) const {
   for (const auto& [name, topic] : chosen) {
     for (const auto& [set, config] : topic.brokers) {
       const BrokerNode& from = *std::ranges::find(sources_, set, &BrokerNode::name);
+      const auto source = inspected_.find(from.address);
+      if (!choice_.with_retries && (source == inspected_.end() || !source->second.hides_pops))
+        continue;
       const auto groups = clusters_.source.broker(from.address).groups_of_topic(name);
       if (!groups) return fail(groups.error());
       for (const std::string& group : *groups) {
-        for (const std::string& its_topic :
-             {protocol::retry_topic(group), protocol::dlq_topic(group),
-              protocol::pop_retry_topic(group, name), protocol::pop_retry_topic_v2(group, name)}) {
+        std::vector its_topics{protocol::pop_retry_topic(group, name),
+                               protocol::pop_retry_topic_v2(group, name)};
+        if (choice_.with_retries)
+          its_topics.insert(its_topics.end(),
+                            {protocol::retry_topic(group), protocol::dlq_topic(group)});
+        for (const std::string& its_topic : its_topics) {
           if (const auto found = all.find(its_topic); found != all.end()) added.insert(*found);
         }
       }
@@ -191,15 +199,15 @@ Outcome Mirror::copy_groups() {
     const auto source = inspected_.find(address);
     if (source == inspected_.end())
       return make_error(ErrorCode::kUnavailable, "the source's configuration has not been read");
-    auto& [has_pop_timers, pops] = source->second;
+    auto& [has_pop_timers, hides_pops, pops] = source->second;
     if (has_pop_timers && !updates.contains(address))
       updates[address] = pops.update(clusters_.source.broker(address), now_ms, now_ms - kReviveMs);
     if (const Result<void>& updated = updates[address]; has_pop_timers && !updated) {
       if (may_pass(updated.error())) return updated;
       has_pop_timers = false;
-      warn_of_hidden_pops(mirror.plan(), updated.error().message);
+      note_hidden_pops(mirror.plan(), updated.error().message);
     }
-    return mirror.copy_offsets(pops, has_pop_timers && !choice_.with_retries);
+    return mirror.copy_offsets(pops, has_pop_timers && !hides_pops && !choice_.with_retries);
   });
   return {};
 }

@@ -48,7 +48,7 @@ class Mirror {
   Outcome note_leaderless_sources();
   // Warns once per set about settings that the target lacks, and notes whether the set has pops.
   void inspect_source(const Plan& plan);
-  void warn_of_hidden_pops(const Plan& plan, std::string_view why) const;
+  void note_hidden_pops(const Plan& plan, std::string_view why);
   Outcome create_groups();
   std::expected<std::vector<Plan>, Failure> make_plans();
   Outcome add_group_topics(const TopicMap& all, TopicMap& chosen) const;
@@ -64,6 +64,7 @@ class Mirror {
   std::set<std::string> source_sets_;                                   // all that were ever seen
   struct Source {
     bool has_pop_timers = false;  // it is RocketMQ 5, and its timers can be read
+    bool hides_pops = false;      // its POP retry topics are copied, even without --retries
     client::PopRecords pops{client::PopRecords::Depth::kAll};
   };
   std::map<std::string, Source> inspected_;  // by address

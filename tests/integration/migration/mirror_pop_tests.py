@@ -56,6 +56,28 @@ def popped(context):
         until("the last ack", lambda: mirrored_offset() == 4)
 
 
+@test("mirror.pops-that-the-source-keeps-in-rocksdb")
+def hidden_pops(context):
+    old = OldCluster(context, "apache", "popConsumerKVServiceInit=true", "popConsumerKVServiceEnable=true")
+    target, broker = second_cluster(context)
+    with old.connect() as client:
+        create_topic(client, "orders", 1)
+        old.tool("group", "create", "billing")
+        send(client, "orders")
+        pop = BILLING | {"maxMsgNums": "1", "invisibleTime": "5000", "pollTime": "9000", "initMode": "0"}
+        assert client.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).code == 0
+        retries = BILLING | {"topic": "%RETRY%billing_orders"}
+        until("the end of the lease", lambda: client.call(request_codes.GET_MAX_OFFSET, retries).ext["offset"] == "1", 90)
+    said = gantry(target, "mirror", "--from", old.namesrv, "--topics", "orders", "--once").stderr
+    assert "copied when their invisible time ends" in said, said
+    with broker.connect() as new:
+        def is_delivered():
+            return b"message" in new.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).body
+
+        until("the unacknowledged message", is_delivered)
+    assert read_queue(broker, retries["topic"], 0)[0] == b"message"
+
+
 @test("mirror.retries-of-pop-groups-and-old-dead-letters")
 def group_topics(context):
     old = OldCluster(context, "apache-4.9.0")
