@@ -24,14 +24,14 @@ CHECKS = ("transactionCheckInterval=10000",)
 class Clients:
     """`numbers` has the message numbers by event and topic."""
 
-    def __init__(self, context, cluster, jars, topics, sends=True):
+    def __init__(self, context, cluster, jars, topics, sends=True, default_intervals=False):
         self.topics, self.numbers = topics, collections.defaultdict(list)
         options = (
             f"-Duser.home={context.work}",
             f"-Drocketmq.namesrv.addr={cluster.namesrv}",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-Drocketmq.client.rebalance.waitInterval=1000",
+            "-DdefaultIntervals=true" if default_intervals else "-Drocketmq.client.rebalance.waitInterval=1000",
             "-Dcom.rocketmq.remoting.client.connect.timeout=10000",
         )
         command = ["java", *options, "-cp", install.java_classes(jars, ["migration"]), "MigrationLoad", *topics]
@@ -130,6 +130,41 @@ def release_4(context):
 @test("migrate.under-load-from-5.5")
 def release_5(context):
     migrate_under_load(context, "apache", "java5", "timer", "pop")
+
+
+@test("migrate.with-the-defaults-of-the-clients-and-of-the-command")
+def defaults(context):
+    old = OldCluster(context, "apache", *CHECKS)
+    topics = ("plain", "delayed", "transaction", "ordered")
+    with old.connect() as client:
+        for topic in topics:
+            create_topic(client, topic, 2)
+    clients = Clients(context, old, "java5", topics, default_intervals=True)
+    clients.wait_for_traffic()
+    new = old.add_gantry("new-a", *CHECKS)
+    terminal = Terminal(context, NAMESRV_ADDR=old.namesrv)
+    terminal.run("gantry migrate copy")
+    assert terminal.start("gantry migrate switch --keep-order", "Waiting", 60).wait(600) == 0
+    clients.wait_for_traffic()
+    assert stored(new)
+    until("RocketMQ to drain", lambda: old.status()["drained"], 300)
+    old.tool("migrate", "finish")
+    old.stop("old-a")
+    clients.wait_for_traffic()
+    clients.stop_and_check()
+
+
+@test("migrate.back-names-a-group-that-reads-only-gantrys-queues")
+def pinned(context):
+    old = OldCluster(context, "apache")
+    with old.connect() as client:
+        create_topic(client, "pinned", 2)
+    Clients(context, old, "java5", ("pinned",), sends=False)
+    old.add_gantry("new-a")
+    old.tool("migrate", "switch", SETTLE)
+    said = old.tool("migrate", "back", "--settle=10s", status=1).stderr
+    assert "no consumer reads 2 of the 2 queues of pinned on old-a" in said, said
+    assert permissions(old, "pinned")["new-a"] == 6
 
 
 @test("migrate.both-consumers-of-a-group-keep-their-share")

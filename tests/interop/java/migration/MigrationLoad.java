@@ -3,14 +3,16 @@ import java.util.List;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.*;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.producer.*;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 
 /**
  * A producer and a consumer for each topic of the arguments, which is named after its kind of messages. Prints "sent", "failed"
  * and "got" with the topic and the message's number. The first line on stdin starts the producers, and the second stops them.
- * A topic named shared* has two consumers, and the second also prints "second".
+ * A topic named shared* has two consumers, and the second also prints "second". The consumer of "pinned" reads only new-a.
  */
 public class MigrationLoad {
     static final int KEYS = 7;
@@ -43,6 +45,7 @@ public class MigrationLoad {
     static <T extends ClientConfig> T configured(T client) {
         // A consumer fails to start if one route lookup times out, and the default of 3 seconds is short for a busy machine.
         client.setMqClientApiTimeout(20_000);
+        if (Boolean.getBoolean("defaultIntervals")) return client;
         // The defaults are 30 seconds, which would only make the test longer.
         client.setPollNameServerInterval(2000);
         client.setHeartbeatBrokerInterval(2000);
@@ -84,6 +87,15 @@ public class MigrationLoad {
         DefaultMQPushConsumer consumer = configured(new DefaultMQPushConsumer(topic));
         consumer.subscribe(topic, "*");
         if (instance != null) consumer.setInstanceName(instance);
+        if (topic.equals("pinned")) {
+            consumer.setAllocateMessageQueueStrategy(new AllocateMessageQueueAveragely() {
+                public List<MessageQueue> allocate(String group, String id, List<MessageQueue> queues, List<String> ids) {
+                    List<MessageQueue> own = new java.util.ArrayList<>(queues);
+                    own.removeIf(queue -> !queue.getBrokerName().equals("new-a"));
+                    return own;
+                }
+            });
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(consumer::shutdown));
         // By reflection, because these differ between releases 4 and 5.
         if (topic.equals("pop")) consumer.getClass().getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
