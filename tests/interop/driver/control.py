@@ -39,8 +39,7 @@ class Control:
                 elif words == ["start"]:
                     self.target.start_broker()
                 elif words[:1] == ["zone"]:
-                    self.target.zone = "".join(words[1:])
-                    self.target.restart(signal.SIGTERM)
+                    self.target.move_to_zone("".join(words[1:]))
                 elif words == ["kill-leader"]:
                     self.target.kill_leader()
                 else:

@@ -135,6 +135,10 @@ class Target:
         self.stop_broker(sig)
         self.start_broker()
 
+    def move_to_zone(self, zone):
+        self.zone = zone
+        self.restart(signal.SIGTERM)
+
     def secure(self):
         """Access control and TLS from now on."""
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
@@ -415,7 +419,7 @@ class GantrySet(Gantry):
 
     def _start_member(self, number):
         process = Process(self._member_command(number), self.work / f"broker-{number}.out",
-                          cwd=self.work)
+                          {**os.environ, "ROCKETMQ_ZONE": self.zone}, self.work)
         if self.processes[number] in self.others:
             self.others.remove(self.processes[number])
         self.processes[number] = process
@@ -476,6 +480,17 @@ class GantrySet(Gantry):
             else:
                 self._start_member(number)
             self._await("the killed member", lambda: self._ready(number))
+            self.expected_down = False
+
+    def move_to_zone(self, zone):
+        """A route shows the zone of whichever member leads, so all of them move."""
+        super().move_to_zone(zone)
+        with self.moving:
+            self.expected_down = True
+            for number in range(1, self.members):
+                self.processes[number].stop(signal.SIGTERM)
+                self._start_member(number)
+                self._await("the restarted member", lambda number=number: self._ready(number))
             self.expected_down = False
 
     @contextlib.contextmanager
