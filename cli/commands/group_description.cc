@@ -38,6 +38,8 @@ LagCauses collect_causes(Context& context, const std::string& name, const GroupI
   LagCauses causes{{}, 0, throttling_quota(context, name, group.brokers)};
   for (const auto& [set, member] : sets_without_leader(context))
     causes.notes.insert(fmt::format("{} gave no reasons: it has no leader.", set));
+  for (const std::string& set : absent_sets(context))
+    causes.notes.insert(fmt::format("{} gave no reasons: all its members are down.", set));
   for (const BrokerNode& node : group.brokers) {
     auto explained = client::explain_group(context.broker(node.address), name);
     if (!explained) {

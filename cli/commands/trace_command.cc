@@ -12,6 +12,7 @@
 #include "cli/common/command_line.h"
 #include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
+#include "cli/common/leaderless.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
 #include "client/message_history.h"
@@ -68,6 +69,10 @@ Outcome ask_for_history(Context& context, const TraceOptions& options, TraceRepo
   for (const auto& [name, position] : *cursor) {
     if (!leaders.contains(name))
       return bad_usage(fmt::format("--after names the unknown broker set {}", name));
+  }
+  for (const std::string& name : absent_sets(context)) {
+    report.is_incomplete = true;
+    report.notes.insert(fmt::format("{} was not searched: all its members are down.", name));
   }
   for (const auto& [name, address] : leaders) {
     if (!cursor->empty() && !cursor->contains(name)) continue;

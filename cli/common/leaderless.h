@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,11 @@ inline std::map<std::string, BrokerNode> sets_without_leader(Context& context) {
     if (node.master()) sets.erase(node.name);
   }
   return sets;
+}
+
+inline std::set<std::string> absent_sets(Context& context) {
+  const auto names = context.name_server();
+  return names ? (*names)->absent_sets() : std::set<std::string>();
 }
 
 }  // namespace gantry::cli

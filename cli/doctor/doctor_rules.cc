@@ -298,6 +298,15 @@ std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms) {
                      conflict.holder, conflict.ignored),
          "Keep both stores, because each may have messages. Give one broker another brokerName."});
   }
+  for (const std::string& name : survey.absent_sets) {
+    out.push_back(
+        {kWarning,
+         "set-absent",
+         {Subject::kBrokerSet, name},
+         "All members of the broker set are down. Its messages cannot be consumed, and no lag "
+         "includes them.",
+         "Start its members. If you have removed the set, restart the NameServers or wait a day."});
+  }
   check_sets(survey.brokers, out);
   check_clocks(survey.brokers, out);
   for (const TopicFacts& topic : survey.topics) check_topic(topic, out);

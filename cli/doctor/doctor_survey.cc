@@ -50,7 +50,9 @@ std::optional<std::int64_t> time_of(const RuntimeInfo& info) {
 
 class Surveyor {
  public:
-  explicit Surveyor(Context& context) : context_(context) {}
+  explicit Surveyor(Context& context) : context_(context) {
+    survey_.absent_sets = absent_sets(context);
+  }
 
   Survey run(const client::NameServer& names, const std::vector<BrokerNode>& nodes) && {
     for (const std::string& address : names.addresses()) name_server(address);

@@ -95,6 +95,7 @@ struct Survey {
   std::size_t unexplained_groups = 0;   // online groups whose symptoms were not requested
   std::vector<client::SiteSet> site{};  // empty without siteName
   std::map<std::string, NameConflict> name_conflicts{};  // one for each brokerName
+  std::set<std::string> absent_sets{};
 };
 
 // Changes nothing. Fails only if no NameServer tells of any broker or standby member, or if

@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <sstream>
+
 #include "client/answer.h"
 #include "client/connections.h"
 #include "errors/cause.h"
@@ -76,6 +78,17 @@ Result<protocol::ClusterInfo> NameServer::cluster_info() {
   if (!answered) return std::unexpected(std::move(answered).error());
   GANTRY_TRY(require_success(answered->answer, answered->who));
   return protocol::ClusterInfo::from_json(answered->answer.body);
+}
+
+std::set<std::string> NameServer::absent_sets() {
+  const auto answered = ask(Command::request(protocol::to_int(RequestCode::kGetBrokerClusterInfo))
+                                .with(std::string(protocol::kAbsentSetsField), "true"));
+  std::set<std::string> names;
+  if (!answered) return names;
+  std::istringstream lines{
+      std::string(answered->answer.find(protocol::kAbsentSetsField).value_or(""))};
+  for (std::string name; std::getline(lines, name);) names.insert(name);
+  return names;
 }
 
 Result<std::vector<std::string>> NameServer::topic_list(const Command& request) {

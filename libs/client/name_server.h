@@ -3,6 +3,7 @@
 // reached; writes go to all. Borrows its connections; owned by one thread.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,8 @@ class NameServer {
   // kNotFound: no broker has the topic.
   Result<protocol::TopicRouteData> route(std::string_view topic);
   Result<protocol::ClusterInfo> cluster_info();
+  // The broker sets whose members have all left this NameServer. Empty if none answers.
+  std::set<std::string> absent_sets();
   Result<std::vector<std::string>> topics();
   Result<std::vector<std::string>> topics_of_cluster(std::string_view cluster);
   // At every NameServer; `cluster` empty: of all clusters. Also succeeds when there is none.

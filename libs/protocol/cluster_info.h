@@ -13,6 +13,10 @@
 
 namespace gantry::protocol {
 
+// If request 106 has this field, so does the response: the name of each broker set whose members
+// have all left, one per line.
+inline constexpr std::string_view kAbsentSetsField = "gantryAbsentSets";
+
 struct ClusterInfo {
   std::map<std::string, BrokerData, std::less<>> broker_addr_table;  // by broker name
   std::map<std::string, std::set<std::string, std::less<>>, std::less<>> cluster_addr_table;

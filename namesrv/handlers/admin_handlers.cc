@@ -27,6 +27,8 @@ Command get_cluster_info(Services& s, Exchange& exchange) {
   if (s.routes.rivals().open() > 0 && view_of(exchange) == RouteView::kInner) {
     answer.with(std::string(protocol::kRivalsField), s.routes.rivals().text());
   }
+  if (!exchange.request().ext.get(protocol::kAbsentSetsField).empty())
+    answer.with(std::string(protocol::kAbsentSetsField), s.routes.absent_sets().text());
   return answer;
 }
 

@@ -93,6 +93,7 @@ RegisterResult RouteTable::register_broker(const protocol::RegisterBrokerHeader&
     result.replaces_store = rivals_.note_holder(header.broker_name, *header.store_ids);
   rivals_.withdraw(channel);
 
+  absent_sets_.note_registration(header.broker_name, header.broker_addr);
   Broker& broker = broker_set(header);
   if (master) broker.reserved_until_ms = now_ms + reservation_ms(header);
   const auto& addrs = broker.data.broker_addrs;
@@ -427,6 +428,7 @@ Removal RouteTable::channel_closed(ChannelId channel) {
 Removal RouteTable::expire(std::int64_t now_ms) {
   Removal removal;
   rivals_.expire(now_ms);
+  absent_sets_.expire(now_ms);
   std::set<ChannelId> channels;
   for (auto it = live_.begin(); it != live_.end();) {
     const auto entry = it++;
@@ -467,6 +469,7 @@ void RouteTable::remove_address(std::string_view broker_name, std::string_view a
     cache_.clear();
   }
   if (data.broker_addrs.empty()) {
+    if (serves_applications(it->second)) absent_sets_.add(it->first, addr);
     remove_broker_set(it);
     return;
   }
@@ -477,6 +480,14 @@ void RouteTable::remove_address(std::string_view broker_name, std::string_view a
     change.offline_broker_addr = std::string(addr);
     removal.min_broker_id_changes.push_back(std::move(change));
   }
+}
+
+bool RouteTable::serves_applications(const Broker& broker) {
+  return std::ranges::any_of(broker.topics, [&](Topics::value_type* topic) {
+    return (find_on(topic->second, broker.data.broker_name)->queues.perm & protocol::kPermRead) !=
+               0 &&
+           AbsentSets::is_application_topic(topic->first, broker.data);
+  });
 }
 
 void RouteTable::remove_broker_set(BrokerSets::iterator broker) {

@@ -18,6 +18,7 @@
 
 #include "base/string_hash.h"
 #include "memory/memory_budget.h"
+#include "namesrv/route/absent_sets.h"
 #include "namesrv/route/rival_claims.h"
 #include "namesrv/route/route_cache.h"
 #include "namesrv/route/route_view.h"
@@ -165,6 +166,7 @@ class RouteTable {
   protocol::TopicList system_topics(RouteView view = RouteView::kInner) const;
   RouteTableStats stats() const;
   const RivalClaims& rivals() const { return rivals_; }
+  const AbsentSets& absent_sets() const { return absent_sets_; }
   bool has_master() const;
   bool has_set(std::string_view name) const { return brokers_.contains(name); }
 
@@ -266,6 +268,7 @@ class RouteTable {
 
   void remove_registration(LiveTable::iterator entry, Removal& removal);
   void remove_address(std::string_view broker_name, std::string_view addr, Removal& removal);
+  static bool serves_applications(const Broker& broker);
   void remove_broker_set(BrokerSets::iterator broker);
   // The topic goes with its last broker.
   void remove_from_topic(Topics::value_type& topic, const Broker& broker);
@@ -288,6 +291,7 @@ class RouteTable {
   LiveTable live_;
   RouteCache cache_;
   RivalClaims rivals_;
+  AbsentSets absent_sets_;
   memory::MemoryBudget topic_budget_{"topics"}, broker_budget_{"brokers"};
   std::size_t topic_bytes_ = 0;
 };

@@ -8,6 +8,7 @@ const TITLES = {
     'no-answer': t`Broker does not answer`,
     'no-permission': t`No permission`,
     'no-leader': t`No leader`,
+    'set-absent': t`Broker set is down`,
     'name-conflict': t`Broker name used twice`,
     'disk-full': t`Disk full`,
     'disk-filling': t`Disk nearly full`,

@@ -245,6 +245,7 @@ export const ZH = {
   "No failover": "无法故障转移",
   "No group waits for a quota.": "没有被配额限流的消费者组。",
   "No leader": "没有主节点",
+  "Broker set is down": "Broker 组已停止",
   "No messages.": "没有消息。",
   "No other group will receive them.": "其他消费者组不会收到这些消息。",
   "No problems found.": "未发现问题。",

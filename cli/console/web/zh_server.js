@@ -76,6 +76,8 @@ export const ZH_SERVER = {
   "is unreachable": "无法连接",
   "The broker set has fewer than three voters, so it is unavailable if one fails.": "该 Broker 组的投票成员少于三个，任一成员故障都会导致不可用。",
   "Add members with gantry cluster join, or with broker.replicas in the chart.": "用 gantry cluster join，或 Chart 的 broker.replicas 添加成员。",
+  "All members of the broker set are down. Its messages cannot be consumed, and no lag includes them.": "该 Broker 组的所有成员都已停止。它的消息无法消费，也不计入堆积。",
+  "Start its members. If you have removed the set, restart the NameServers or wait a day.": "请启动它的成员。如果该 Broker 组已被移除，请重启 NameServer 或等待一天。",
   "The broker set has no leader, so it accepts no messages.": "该 Broker 组没有主节点，无法接收消息。",
   "Start the missing members: gantry cluster status --broker {}": "启动缺失的成员：gantry cluster status --broker {0}",
   "this machine": "本机",
@@ -281,6 +283,7 @@ export const ZH_SERVER = {
     "消息过大，部分过滤条件未经测试。",
   "Only the subscriptions of {} members are shown.": "只显示了 {0} 个成员的订阅。",
   "it has no leader": "它没有主节点",
+  "all its members are down": "它的所有成员都已停止",
   "{} gave no reasons: {}.": "{0} 未给出原因：{1!}。",
   "Only {} dead-letter topics were searched. Name the group.":
     "只搜索了 {0} 个死信主题。请指定消费者组。",

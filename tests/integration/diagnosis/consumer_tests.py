@@ -5,11 +5,12 @@ import re
 import subprocess
 import time
 
-from harness.broker import BINARIES, send_ext
+from harness.broker import BINARIES, create_topic, send_ext
 from harness.diagnosis import SEND, Clinic, Consumer
 from harness.runner import test
 from harness.steady_clients import grpc_client
 from harness.tenants import Session, login, rules
+from harness.tool import gantry
 from harness.wait import until
 from rpc.client import Client, ok
 from wire import remoting
@@ -173,6 +174,39 @@ def leaderless(context):
     described = clinic.json("group", "describe", "billing")
     assert not described["upToDate"] and described["notes"] == ["broker-z gave no reasons: it has no leader."], described
     assert set(clinic.findings("--group", "billing")) == {("no-leader", "broker set broker-z")}
+    member.leave()
+
+
+@test("diagnosis.a-broker-set-that-is-down-is-not-overlooked")
+def absent(context):
+    clinic = Clinic(context)
+    clinic.topic("orders")
+    member = Consumer(clinic.broker, "billing").join({"orders": "*"})
+    other = context.broker("brokerName=broker-z", f"namesrvAddr={clinic.names.address}", store="z")
+
+    def start_other():
+        other.start()
+        until("the second set", lambda: "broker-z" in str(clinic.json("cluster")))
+
+    def stop_other():
+        other.stop()
+        until("the second set to leave", lambda: "broker-z" not in str(clinic.json("cluster")))
+
+    start_other()
+    stop_other()
+    assert clinic.json("group", "describe", "billing")["upToDate"], "it had no topic of an application"
+    start_other()
+    with other.connect() as client:
+        create_topic(client, "orders", 1)
+    stop_other()
+    described = clinic.json("group", "describe", "billing")
+    assert not described["upToDate"] and described["notes"] == ["broker-z gave no reasons: all its members are down."], described
+    for words in ((), ("--group", "billing")):
+        assert ("set-absent", "broker set broker-z") in clinic.findings(*words)
+    traced = gantry(clinic.names.address, "message", "trace", "no-such-key", status=None)
+    assert "broker-z was not searched: all its members are down" in traced.stdout + traced.stderr, traced
+    start_other()
+    assert ("set-absent", "broker set broker-z") not in clinic.findings()
     member.leave()
 
 

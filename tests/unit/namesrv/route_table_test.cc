@@ -608,6 +608,28 @@ TEST_F(RouteTableTest, RegistrationsExpireAfterTheirOwnTimeout) {
   EXPECT_FALSE(table.route("T"));
 }
 
+TEST_F(RouteTableTest, ASetWhoseMembersHaveLeftIsRememberedForADay) {
+  register_broker(table, {.channel = 1}, 0);
+  EXPECT_EQ(table.absent_sets().text(), "");
+  table.channel_closed(1);
+  EXPECT_EQ(table.absent_sets().text(), "broker-a\n");
+  register_broker(table, {.addr = "10.0.0.9:10911", .channel = 2}, 0);
+  EXPECT_EQ(table.absent_sets().text(), "");
+  table.channel_closed(2);
+  table.expire(1000);
+  table.expire(1000 + AbsentSets::kKeptMs);
+  EXPECT_EQ(table.absent_sets().text(), "broker-a\n");
+  table.expire(1001 + AbsentSets::kKeptMs);
+  EXPECT_EQ(table.absent_sets().text(), "");
+}
+
+TEST_F(RouteTableTest, ARenamedSetIsNotAbsent) {
+  register_broker(table, {.channel = 1}, 0);
+  table.channel_closed(1);
+  register_broker(table, {.name = "broker-b", .channel = 2}, 0);
+  EXPECT_EQ(table.absent_sets().text(), "");
+}
+
 TEST_F(RouteTableTest, ConnectionWithAnotherLiveRegistrationIsNotIdle) {
   register_broker(table, {.channel = 1, .timeout_ms = 10'000}, 0);
   register_broker(table, {.name = "broker-b", .addr = "10.0.0.1:20911", .channel = 1}, 0);
