@@ -5,6 +5,7 @@ reason. No property makes a send succeed before its commit."""
 import json
 import time
 
+from dedup_tests import batch
 from grpc_tests import start
 from harness.group import Group
 from harness.runner import test
@@ -90,6 +91,22 @@ def every_kind(context):
         assert client.bodies(topic) == bodies, (topic, client.records(topic))
     assert client.bodies(DOOR) == [b"light"]
     assert len(client.records("RMQ_SYS_TRANS_HALF_TOPIC")) == 1
+
+
+@test("sending-on.a-committed-message-returns-to-its-producer-group-by-way-of-a-batch-or-a-retry")
+def transaction_by_detour(context):
+    broker, client = started(context, "First", "Batched", "Last")
+    client.group("workers")
+    record = committed(broker, client, "First")
+    done(client.call(320, {**send_ext("Batched", 0), "m": "true"}, batch((b"batch", record["properties"]))))
+    retry = send_ext("%RETRY%workers", 0, {**record["properties"], "DELAY": "1"})
+    done(client.call(310, {**retry, "j": "1"}, b"retry"))
+    done(client.call(310, {**retry, "j": "99"}, b"dead"))
+    for topic in ("Batched", "%RETRY%workers", "%DLQ%workers"):
+        copy = only(client, topic)
+        assert "TRAN_MSG" not in copy["properties"], copy
+        done(send_on(client, "Last", copy, group="senders", DELAY="0"))
+    assert client.bodies("Last") == [b"batch", b"retry", b"dead"]
 
 
 @test("sending-on.a-committed-message")

@@ -46,7 +46,7 @@ Verdict check_has_retry_origin(const MessagingContext& context, const SendReques
 
 // What TRAN_MSG=true means in a send. Consumers send messages on with all their properties, and
 // clients derive the sysFlag from that property, so neither alone begins a transaction.
-enum class TransactionClaim : std::uint8_t { kNone, kBegins, kLeftOver, kAmbiguous };
+enum class TransactionClaim : std::uint8_t { kNone, kBegins, kAmbiguous };
 
 TransactionClaim transaction_claim(const SendRequest& send, const ClientProperties& properties) {
   using enum TransactionClaim;
@@ -56,7 +56,7 @@ TransactionClaim transaction_claim(const SendRequest& send, const ClientProperti
   // A transactional producer sets the flag, and writes its own group into PGROUP.
   if (properties.producer_group != send.producer_group ||
       (send.sys_flag & protocol::sys_flag::kTransactionPrepared) == 0)
-    return kLeftOver;
+    return kNone;
   return properties.committed_by == send.producer_group ? kAmbiguous : kBegins;
 }
 
@@ -97,7 +97,6 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
                   "TRAN_MSG begins a new transaction: remove that property for a plain send, or "
                   "__GANTRY_COMMITTED_BY for a transactional one");
   }
-  placement.drops_transaction = claim == TransactionClaim::kLeftOver;
   if (claim == TransactionClaim::kBegins) {
     GANTRY_TRY(admit_half());
     if (properties.producer_group.empty()) {

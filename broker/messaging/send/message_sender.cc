@@ -207,11 +207,13 @@ std::expected<Sent, SendRefusal> MessageSender::send_message(
                           : Target{topic.topic_name, choose_queue(send.queue_id, topic)}};
   GANTRY_TRY(classify(send, topic, properties, placement));
   const std::int32_t queue_id = placement.target.queue_id;
-  if (digest || placement.delivery != Delivery::kImmediate || placement.drops_transaction) {
+  // Only a half message keeps TRAN_MSG. Any other would lack the commit mark, so its producer group
+  // would begin a transaction by sending it on.
+  const bool drops_transaction = properties.transaction && placement.delivery != Delivery::kHalf;
+  if (digest || placement.delivery != Delivery::kImmediate || drops_transaction) {
     // Copy the key, because it points into properties_, which is about to change.
     properties.uniq_key = uniq_key_.assign(properties.uniq_key);
-    if (placement.drops_transaction)
-      edit(properties_, [](auto& p) { p.erase(protocol::property::kTranMsg); });
+    if (drops_transaction) edit(properties_, [](auto& p) { p.erase(protocol::property::kTranMsg); });
     if (digest) digest->append_to(properties_);
     GANTRY_TRY(redirect(properties, placement));
   }

@@ -90,8 +90,7 @@ class MessageSender {
     Delivery delivery = Delivery::kImmediate;
     std::int64_t out_ms = 0;  // a timer's TIMER_OUT_MS: one second before it is due
     std::string_view lite{};
-    std::string light_queues{};      // separated by commas
-    bool drops_transaction = false;  // TRAN_MSG is left over from an earlier transaction
+    std::string light_queues{};  // separated by commas
   };
 
   std::expected<Sent, SendRefusal> send_to(const SendRequest& send,

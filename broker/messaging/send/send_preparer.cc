@@ -13,9 +13,10 @@ namespace {
 
 // Whether MessageSender::classify() could do more than deliver the message at once to its queue.
 bool needs_classification(const SendRequest& send, const ClientProperties& properties) {
-  if (!properties.lite.empty() || !properties.light_queues.empty()) return true;
-  return !send.batch && (properties.delay_level > 0 || properties.transaction ||
-                         properties.timer.waits() || properties.priority);
+  if (!properties.lite.empty() || !properties.light_queues.empty() || properties.transaction)
+    return true;
+  return !send.batch &&
+         (properties.delay_level > 0 || properties.timer.waits() || properties.priority);
 }
 
 }  // namespace
