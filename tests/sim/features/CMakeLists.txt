@@ -18,6 +18,7 @@ endforeach()
 add_test(NAME feature_sim COMMAND feature_sim --seeds 20 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 gantry_count_test(feature_sim sim product)
 set_tests_properties(feature_sim PROPERTIES TIMEOUT 900 COST 950)
-add_test(NAME feature_sim_coverage COMMAND feature_sim --seeds 500 --sets 60 --coverage)
+add_test(NAME feature_sim_coverage COMMAND feature_sim --seeds 500 --sets 60 --coverage
+                                          --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 add_test(NAME feature_sim_fresh COMMAND feature_sim --seeds 0 --fresh 100)
 set_tests_properties(feature_sim_coverage feature_sim_fresh PROPERTIES LABELS "fresh;product" TIMEOUT 3600 COST 950)
