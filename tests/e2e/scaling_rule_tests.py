@@ -153,6 +153,7 @@ def set_down(broker_set):
 @test("scaling.goes-on-while-a-set-is-down")
 def one_set_down():
     """One topic is on both sets, and the other only on the set that stays."""
+    scaled.bring_keda()
     with with_values("broker.sets=2"):
         release.wait_for_rollout()
         with (

@@ -2,7 +2,7 @@
 """Rolling upgrades of a broker set with tiered storage."""
 
 from harness.broker import check_acked
-from harness.rolling import RollingSet, earlier_binaries
+from harness.rolling import RollingSet, earlier_level
 from harness.runner import Skip, test
 from harness.tiered_sets import PLACE, Site, recovery_point, uploads
 from harness.tool import gantry
@@ -13,12 +13,7 @@ TIER_LEVEL = 13
 
 
 def require_tiered_storage(context):
-    broker = context.broker(store="probe")
-    broker.binaries = earlier_binaries()
-    broker.start()
-    level = RollingSet.level_of(broker)
-    broker.stop()
-    if level < TIER_LEVEL:
+    if earlier_level(context) < TIER_LEVEL:
         raise Skip("the earlier release has no tiered storage")
 
 

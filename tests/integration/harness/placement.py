@@ -9,7 +9,8 @@ from harness.broker import free_port
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
-from harness.rolling import earlier_binaries
+from harness.rolling import earlier_binaries, earlier_level
+from harness.runner import Skip
 from harness.tenants import Session
 from harness.tool import gantry
 from harness.wait import until
@@ -41,6 +42,8 @@ class Sets:
     def roll_back(self, name):
         """Restarts a set of one member, which has maxFeatureLevel=18, with the earlier release."""
         binaries = earlier_binaries()
+        if earlier_level(self.context) < 18:
+            raise Skip("the earlier release has a feature level below 18")
         (member,) = self.groups[name].members
         member.kill()
         member.binaries = binaries

@@ -28,6 +28,15 @@ def earlier_binaries():
     return Path(folder)
 
 
+def earlier_level(context):
+    broker = context.broker(store="probe")
+    broker.binaries = earlier_binaries()
+    broker.start()
+    level = RollingSet.level_of(broker)
+    broker.stop()
+    return level
+
+
 class Arrivals(Consumer):
     """Remembers when each message came first: never before it was due."""
 
