@@ -16,11 +16,11 @@ class Edit(NamedTuple):
 
 class Mistake:
     """Further edits remove other checks that would hide the mistake. Seeds without the features in `needs` cannot reach
-    it, and are skipped to save time."""
+    it, and are skipped to save time. If random features seldom expose it, `features` names those that every seed runs with."""
 
-    def __init__(self, name, file, right, wrong, *more, finder="raft", needs=""):
+    def __init__(self, name, file, right, wrong, *more, finder="raft", needs="", features=""):
         self.name, self.finder = name, finder
-        self.options = [f"--needs={needs}"] if needs else []
+        self.options = [f"--{flag}={names}" for flag, names in (("needs", needs), ("with", features)) if names]
         self.edits = [Edit(file, right, wrong), *more]
         self.switch = "GANTRY_MISTAKE_" + re.sub(r"\W+", "_", name).upper()
 

@@ -102,7 +102,7 @@ MISTAKES = [
         "libs/tier/log_upload.cc",
         "std::ranges::any_of(job_.accepted_losses, covers)",
         "true",
-        needs="tiering,corruption",
+        features="replicas,pull,tiering,corruption",
     ),
     Mistake(
         "a full disk discards pending messages despite tiering",
