@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <string_view>
 
+#include "base/decimal.h"
 #include "sidecar/shutdown/stop_permit_waiter.h"
 
 namespace gantry::sidecar {
@@ -30,9 +30,8 @@ std::string query_value(const http::Request& request, const std::string& name) {
 }
 
 std::optional<std::chrono::seconds> parse_seconds(const std::string& text) {
-  int seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (error != std::errc() || end != text.data() + text.size() || seconds < 0) return std::nullopt;
+  const int seconds = parse_integer<int>(text).value_or(-1);
+  if (seconds < 0) return std::nullopt;
   return std::chrono::seconds(seconds);
 }
 

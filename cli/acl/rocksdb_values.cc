@@ -9,10 +9,11 @@
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <optional>
 #include <sstream>
 #include <system_error>
+
+#include "base/decimal.h"
 
 namespace gantry::cli {
 namespace {
@@ -68,12 +69,9 @@ std::optional<std::string> value_in_line(std::string_view line) {
   std::string value;
   for (std::string_view digits = line.substr(prefix + 3); !digits.empty();
        digits.remove_prefix(2)) {
-    unsigned char byte = 0;
-    if (digits.size() < 2 ||
-        std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr != digits.data() + 2) {
-      return std::nullopt;
-    }
-    value.push_back(static_cast<char>(byte));
+    const auto byte = parse_integer<unsigned char>(digits.substr(0, 2), 16);
+    if (digits.size() < 2 || !byte) return std::nullopt;
+    value.push_back(static_cast<char>(*byte));
   }
   return value;
 }

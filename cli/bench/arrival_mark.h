@@ -2,12 +2,13 @@
 // A property that tells when a message of this run was sent, on the clock of this process.
 #pragma once
 
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/decimal.h"
 
 namespace gantry::cli {
 
@@ -26,8 +27,7 @@ inline std::optional<std::chrono::microseconds> since_mark(
   if (!mark.starts_with(prefix)) return std::nullopt;
   mark.remove_prefix(prefix.size());
   std::int64_t us = 0;
-  const auto [end, error] = std::from_chars(mark.data(), mark.data() + mark.size(), us);
-  if (error != std::errc{} || end != mark.data() + mark.size()) return std::nullopt;
+  if (!read_decimal(mark, us)) return std::nullopt;
   return std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch()) -
          std::chrono::microseconds(us);
 }

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "cli/commands/find_messages.h"
 #include "protocol/client_trace.h"
 
@@ -17,12 +17,6 @@ namespace gantry::cli {
 namespace {
 
 using client::Message;
-
-std::int64_t number(std::string_view text) {
-  std::int64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
 
 std::string result_of(std::string_view success) { return is_true(success) ? "ok" : "failed"; }
 
@@ -37,20 +31,26 @@ std::optional<ClientStep> read_line(const std::vector<std::string_view>& f, std:
     return f[message_id] == id || (f.size() > keys && f[keys].find(id) != std::string_view::npos);
   };
   if (is("Pub", 14) && of(5, 7)) {
-    return ClientStep{number(f[1]), Kind::kSent,        std::string(f[3]),
-                      {},           std::string(f[10]), result_of(f[13])};
+    return ClientStep{leading_number<std::int64_t>(f[1]),
+                      Kind::kSent,
+                      std::string(f[3]),
+                      {},
+                      std::string(f[10]),
+                      result_of(f[13])};
   }
   if (is("SubBefore", 8) && of(5, 7)) {
-    consumed[std::string(f[4])] = {number(f[1]), Kind::kConsumed, std::string(f[3]), {}, {}, {}};
-    return ClientStep{number(f[1]), Kind::kReceived, std::string(f[3]), {}, {}, {},
-                      {},           number(f[6])};
+    consumed[std::string(f[4])] = {
+        leading_number<std::int64_t>(f[1]), Kind::kConsumed, std::string(f[3]), {}, {}, {}};
+    return ClientStep{
+        leading_number<std::int64_t>(f[1]), Kind::kReceived, std::string(f[3]), {}, {}, {}, {},
+        leading_number<std::int64_t>(f[6])};
   }
   if (is("SubAfter", 6) && of(2, 5)) {
     ClientStep step;
     if (const auto before = consumed.find(f[1]); before != consumed.end()) step = before->second;
     step.kind = Kind::kConsumed;
     if (f.size() > 8) {
-      step.time_ms = number(f[7]);
+      step.time_ms = leading_number<std::int64_t>(f[7]);
       step.group = f[8];
     }
     step.ms = f[3];
@@ -58,8 +58,12 @@ std::optional<ClientStep> read_line(const std::vector<std::string_view>& f, std:
     return step;
   }
   if (is("EndTransaction", 13) && of(5, 7)) {
-    return ClientStep{number(f[1]), Kind::kTransactionEnded, std::string(f[3]), {},
-                      {},           std::string(f[11])};
+    return ClientStep{leading_number<std::int64_t>(f[1]),
+                      Kind::kTransactionEnded,
+                      std::string(f[3]),
+                      {},
+                      {},
+                      std::string(f[11])};
   }
   return std::nullopt;
 }

@@ -4,11 +4,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <span>
 #include <utility>
 
+#include "base/decimal.h"
 #include "cli/commands/dead_letters.h"
 #include "cli/common/confirm.h"
 #include "cli/common/json_output.h"
@@ -29,10 +29,8 @@ std::expected<std::set<LetterPlace>, Failure> parse_letters(
   for (const std::string_view text : letters) {
     const std::size_t colon = text.rfind(':');
     const auto queue = parse_queue_name(text.substr(0, colon));
-    const std::string_view digits = text.substr(colon + 1);
-    std::int64_t offset = -1;
-    const char* const end = digits.data() + digits.size();
-    if (!queue || std::from_chars(digits.data(), end, offset).ptr != end || offset < 0) {
+    const std::int64_t offset = parse_integer<std::int64_t>(text.substr(colon + 1)).value_or(-1);
+    if (!queue || offset < 0) {
       return bad_usage(fmt::format("--letter '{}' is not BROKER:QUEUE:OFFSET", printable(text)),
                        "For example: --letter broker-a:0:17");
     }

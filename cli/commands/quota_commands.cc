@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/decimal.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/group_data.h"
@@ -45,9 +45,7 @@ std::expected<QuotaSpec, Failure> quota_subject(const QuotaOptions& options) {
 std::expected<std::int64_t, Failure> parse_limit(const protocol::QuotaLimitInfo& limit,
                                                  const std::string& text) {
   std::int64_t value = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, value).ptr != end)
-    value = is_in_bytes(limit) ? parse_bytes(text).value_or(0) : 0;
+  if (!read_decimal(text, value)) value = is_in_bytes(limit) ? parse_bytes(text).value_or(0) : 0;
   if (value >= 1 && value <= limit.max) return value;
   return bad_usage(fmt::format("--{} is '{}'; expected a whole number from 1 to {}, or none",
                                limit.flag, text, limit.max));

@@ -5,8 +5,6 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
-
 #include "base/crc32.h"
 #include "base/decimal.h"
 #include "config/option.h"
@@ -17,9 +15,7 @@ namespace {
 std::string name_from_hex(std::string_view hex) {
   std::string name;
   for (; hex.size() >= 2; hex.remove_prefix(2)) {
-    unsigned char byte = 0;
-    std::from_chars(hex.data(), hex.data() + 2, byte, 16);
-    name += static_cast<char>(byte);
+    name += static_cast<char>(parse_integer<unsigned char>(hex.substr(0, 2), 16).value_or(0));
   }
   return name;
 }

@@ -4,11 +4,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <tuple>
 
+#include "base/decimal.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
@@ -54,14 +54,8 @@ struct Timers {
   std::int64_t unattributed = 0;                // messages with a delay level that were not read
 };
 
-std::int64_t leading_number(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 std::int64_t due_ms_of(const Message& record) {
-  return leading_number(record.property(property::kTimerOutMs)) + kOutBeforeMs;
+  return leading_number<std::int64_t>(record.property(property::kTimerOutMs)) + kOutBeforeMs;
 }
 
 // The pending timers of one broker. A moved record replaces its original, and a recall removes the
@@ -154,9 +148,10 @@ Result<PendingLevels> pending_levels(client::Broker& broker) {
   constexpr std::string_view kProgress = "scheduleMessageOffset_";  // "next,end"
   for (const auto& [key, value] : *info) {
     if (!key.starts_with(kProgress)) continue;
-    const auto id = static_cast<std::int32_t>(leading_number(key.substr(kProgress.size())) - 1);
-    levels[id] = {std::max(levels[id].first, leading_number(value)),
-                  leading_number(value.substr(value.find(',') + 1))};
+    const auto id =
+        static_cast<std::int32_t>(leading_number<std::int64_t>(key.substr(kProgress.size())) - 1);
+    levels[id] = {std::max(levels[id].first, leading_number<std::int64_t>(value)),
+                  leading_number<std::int64_t>(value.substr(value.find(',') + 1))};
   }
   std::erase_if(levels,
                 [](const auto& level) { return level.second.first >= level.second.second; });

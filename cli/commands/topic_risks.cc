@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
+#include "base/decimal.h"
 #include "cli/common/group_data.h"
 #include "cli/common/text.h"
 #include "cli/common/topic_data.h"
@@ -24,8 +24,7 @@ struct HiddenMessages {
 
 std::optional<std::int64_t> reserved_hours(const protocol::TopicConfig& config) {
   const std::string text = topic_attribute(config, "reserve.time", "");
-  std::int64_t hours = -1;
-  std::from_chars(text.data() + (text.starts_with('+') ? 1 : 0), text.data() + text.size(), hours);
+  const auto hours = leading_number<std::int64_t>(text.substr(text.starts_with('+') ? 1 : 0));
   return hours > 0 ? std::optional(hours) : std::nullopt;
 }
 

@@ -5,12 +5,12 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <type_traits>
 #include <utility>
 
+#include "base/decimal.h"
 #include "cli/common/text.h"
 
 namespace gantry::cli {
@@ -24,13 +24,12 @@ std::string unprotected(std::string argument) {
 }
 
 Result<std::chrono::milliseconds> read_duration(std::string_view text, const DurationRange& range) {
-  const char* const end = text.data() + text.size();
-  double number = 0;
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  std::string suffix(rest, end);
+  std::string_view rest = text;
+  const double number = take_leading_number<double>(rest).value_or(NAN);
+  std::string suffix(rest);
   suffix.erase(0, suffix.find_first_not_of(' '));
   const auto unit = suffix.empty() ? range.bare_unit : parse_duration("1 " + suffix);
-  if (error != std::errc() || !std::isfinite(number) || !unit) {
+  if (!std::isfinite(number) || !unit) {
     return make_error(
         ErrorCode::kInvalidArgument,
         fmt::format("expected a duration such as 500ms, 5s, 1m, 2h or 1d, not '{}'", text));

@@ -3,8 +3,7 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
-
+#include "base/decimal.h"
 #include "cli/common/text.h"
 
 namespace gantry::cli {
@@ -12,8 +11,7 @@ namespace {
 
 template <class Int>
 bool parse_number(std::string_view text, Int& value) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc{} && end == text.data() + text.size() && value >= 0;
+  return read_decimal(text, value) && value >= 0;
 }
 
 }  // namespace

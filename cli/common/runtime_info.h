@@ -2,11 +2,12 @@
 // Reads what a broker reports of itself (GET_BROKER_RUNTIME_INFO): keys with texts.
 #pragma once
 
-#include <charconv>
 #include <functional>
 #include <map>
 #include <string>
 #include <string_view>
+
+#include "base/decimal.h"
 
 namespace gantry::cli {
 
@@ -20,10 +21,7 @@ inline std::string_view value_of(const RuntimeInfo& info, std::string_view key) 
 // The first number of a text such as "12.5 11.0 10.8" (windows of 10, 60 and 600 seconds); 0 if
 // there is none.
 inline double number_of(const RuntimeInfo& info, std::string_view key) {
-  const std::string_view text = value_of(info, key);
-  double value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+  return leading_number<double>(value_of(info, key));
 }
 
 }  // namespace gantry::cli

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <ctime>
 #include <optional>
 #include <span>
 
+#include "base/decimal.h"
 #include "base/unsafe_text.h"
 #include "protocol/topic_config.h"
 #include "protocol/utf8.h"
@@ -19,13 +19,6 @@ namespace gantry::cli {
 namespace {
 
 using std::chrono::milliseconds;
-
-std::optional<std::int64_t> to_int(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 std::string lower(std::string_view text) {
   std::string out(text);
@@ -50,7 +43,7 @@ struct Unit {
 std::optional<std::int64_t> number_with_unit(std::string_view text, std::span<const Unit> units) {
   const std::string lowered = lower(trim(text));
   const std::size_t digits = lowered.find_first_not_of("0123456789");
-  const auto number = to_int(std::string_view(lowered).substr(0, digits));
+  const auto number = parse_integer<std::int64_t>(std::string_view(lowered).substr(0, digits));
   if (!number) return std::nullopt;
   const std::string_view unit = digits == std::string::npos
                                     ? std::string_view{}
@@ -75,7 +68,7 @@ constexpr std::array kByteUnits = {
 // Exactly `width` digits at the front of `text`, taken off.
 std::optional<int> take_digits(std::string_view& text, std::size_t width) {
   if (text.size() < width) return std::nullopt;
-  const auto value = to_int(text.substr(0, width));
+  const auto value = parse_integer<std::int64_t>(text.substr(0, width));
   if (!value || *value < 0) return std::nullopt;
   text.remove_prefix(width);
   return static_cast<int>(*value);
@@ -288,7 +281,7 @@ Result<std::int64_t> parse_time(std::string_view text, std::int64_t now_ms) {
     if (!age) return std::unexpected(std::move(age).error());
     return now_ms - age->count();
   }
-  if (const auto ms = to_int(text); ms && text.size() >= 10) return *ms;
+  if (const auto ms = parse_integer<std::int64_t>(text); ms && text.size() >= 10) return *ms;
   if (const auto ms = parse_calendar_time(text)) return *ms;
   return make_error(ErrorCode::kInvalidArgument,
                     fmt::format("time '{}': expected '2024-05-01 10:00:00', '15m ago', now, or "

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "cli/common/failure.h"
 
 namespace gantry::cli {
@@ -62,8 +62,7 @@ class AdminFlags {
       if (!parse_bool(*text))
         problem_ = fmt::format("{} {}: expected true or false", letter, *text);
     } else {
-      const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-      if (error != std::errc() || *end != '\0')
+      if (!read_decimal(*text, value))
         problem_ = fmt::format("{} {}: expected a whole number", letter, *text);
     }
   }

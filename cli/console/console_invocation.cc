@@ -4,13 +4,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
 
 #include "base/clock.h"
+#include "base/decimal.h"
 #include "cli/common/places.h"
 
 namespace gantry::cli {
@@ -68,9 +68,8 @@ bool is_the_end(std::string_view from) {
 constexpr int kRequestBudgetMax = 100'000;
 
 bool is_small_budget(std::string_view text) {
-  int budget = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), budget);
-  return end == text.data() + text.size() && budget >= 1 && budget <= kRequestBudgetMax;
+  const int budget = parse_integer<int>(text).value_or(0);
+  return budget >= 1 && budget <= kRequestBudgetMax;
 }
 
 }  // namespace

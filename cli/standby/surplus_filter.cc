@@ -2,10 +2,10 @@
 #include "cli/standby/surplus_filter.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/crc32.h"
+#include "base/decimal.h"
 #include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
 #include "protocol/lite.h"
@@ -27,9 +27,7 @@ std::string_view record_property(const protocol::RecordView& record, std::string
 
 // The result is small enough to be converted from seconds to milliseconds.
 std::int64_t time_property(const protocol::RecordView& record, std::string_view name) {
-  const std::string_view text = record_property(record, name);
-  std::int64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto value = leading_number<std::int64_t>(record_property(record, name));
   return std::clamp<std::int64_t>(value, 0, INT64_MAX / 2000);
 }
 

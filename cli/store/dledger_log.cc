@@ -4,13 +4,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "cli/store/rocketmq_files.h"
 
 namespace gantry::cli {
@@ -166,7 +166,7 @@ Result<DledgerLog> DledgerLog::open(io::FileSystem& files, const std::string& ro
   }
   const std::string committed =
       property_in_file(files, directory + "/checkpoint", "committedIndex");
-  std::from_chars(committed.data(), committed.data() + committed.size(), log.committed_index_);
+  log.committed_index_ = leading_number(committed, log.committed_index_);
   log.has_crashed_ = files.exists(root + "/abort").value_or(true);
   const std::string vote = property_in_file(files, directory + "/currterm", "voteLeader");
   if (!directory.ends_with("dledger-" + vote)) log.other_leader_ = vote;

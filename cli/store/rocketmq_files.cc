@@ -3,8 +3,7 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
-
+#include "base/decimal.h"
 #include "config/source.h"
 
 namespace gantry::cli {
@@ -24,10 +23,8 @@ Result<std::vector<NumberedFile>> numbered_files(io::FileSystem& files,
   if (!entries) return std::unexpected(entries.error());
   std::vector<NumberedFile> found;
   for (const auto& [name, bytes, is_directory] : *entries) {
-    std::int64_t begin = -1;
-    const char* const end = name.data() + name.size();
-    if (is_directory || bytes == 0 || name.size() != kDigits) continue;
-    if (std::from_chars(name.data(), end, begin).ptr != end || begin < 0) continue;
+    const std::int64_t begin = parse_integer<std::int64_t>(name).value_or(-1);
+    if (is_directory || bytes == 0 || name.size() != kDigits || begin < 0) continue;
     found.push_back({directory + '/' + name, begin, bytes});
   }
   return found;

@@ -2,11 +2,11 @@
 #include "cli/store/source_queues.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <ranges>
 #include <vector>
 
+#include "base/decimal.h"
 #include "cli/store/rocketmq_files.h"
 #include "index/queue_entry.h"
 
@@ -46,8 +46,7 @@ Result<SourceQueues> SourceQueues::read(io::FileSystem& files, const std::string
     const auto ids = files.list(directory + '/' + topic.name);
     if (!ids) return std::unexpected(ids.error());
     for (const io::DirectoryEntry& entry : *ids) {
-      std::int32_t id = -1;
-      std::from_chars(entry.name.data(), entry.name.data() + entry.name.size(), id);
+      const auto id = leading_number<std::int32_t>(entry.name, -1);
       if (!entry.is_directory || id < 0) continue;
       GANTRY_TRY(
           queues.add(files, directory + '/' + topic.name + '/' + entry.name, {topic.name, id}));

@@ -4,9 +4,10 @@
 #include <arpa/inet.h>
 
 #include <array>
-#include <charconv>
 #include <optional>
 #include <string>
+
+#include "base/decimal.h"
 
 namespace gantry::access {
 namespace {
@@ -26,10 +27,8 @@ std::optional<Range> parse(std::string_view text) {
   if (::inet_pton(range.family, address.c_str(), range.address.data()) != 1) return std::nullopt;
   range.bits = bits_of(range.family);
   if (slash == std::string_view::npos) return range;
-  const std::string_view bits = text.substr(slash + 1);
-  const auto [end, error] = std::from_chars(bits.data(), bits.data() + bits.size(), range.bits);
-  const bool whole = error == std::errc{} && end == bits.data() + bits.size();
-  if (!whole || range.bits < 0 || range.bits > bits_of(range.family)) return std::nullopt;
+  range.bits = parse_integer<int>(text.substr(slash + 1)).value_or(-1);
+  if (range.bits < 0 || range.bits > bits_of(range.family)) return std::nullopt;
   return range;
 }
 

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <memory>
 #include <new>
 #include <span>
@@ -16,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/decimal.h"
 #include "protocol/base64.h"
 
 namespace gantry::access {
@@ -163,8 +163,9 @@ bool CallSignature::is_made_with(std::string_view password, std::string_view dat
   if (!is_date || hex.size() != 2 * sizeof(Digest)) return false;
   Digest given{};
   for (std::size_t i = 0; i < given.size(); ++i) {
-    const char* const pair = hex.data() + 2 * i;
-    if (std::from_chars(pair, pair + 2, given[i], 16).ptr != pair + 2) return false;
+    const auto byte = parse_integer<unsigned char>(hex.substr(2 * i, 2), 16);
+    if (!byte) return false;
+    given[i] = *byte;
   }
   Hmac hmac(password);
   hmac.add(date);

@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <ranges>
 
+#include "base/decimal.h"
 #include "lineage/deletion.h"
 #include "tier/erased_segments.h"
 
@@ -19,12 +19,9 @@ constexpr std::int64_t kRecentMs = 600'000;
 constexpr std::size_t kRecentPointsMax = 10;
 
 // The number at the start of `text`, which loses it and the character behind it.
-std::optional<std::int64_t> take_number(std::string_view& text) {
+std::optional<std::int64_t> take_name_part(std::string_view& text) {
   std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end == text.data() + text.size()) return std::nullopt;
-  text = {end + 1, text.data() + text.size()};
-  return number;
+  return take_separated(text, number) ? std::optional(number) : std::nullopt;
 }
 
 }  // namespace
@@ -37,7 +34,7 @@ RecoveryPoint RecoveryPoint::of(const Manifest& manifest) {
 std::optional<RecoveryPoint> RecoveryPoint::named(std::string_view name) {
   if (!name.starts_with(kPointsFolder)) return std::nullopt;
   std::string_view rest = name.substr(kPointsFolder.size());
-  const auto end = take_number(rest), made_ms = take_number(rest);
+  const auto end = take_name_part(rest), made_ms = take_name_part(rest);
   if (!end || !made_ms || rest != "json") return std::nullopt;
   return RecoveryPoint{std::string(name), LogPosition(*end), *made_ms};
 }
@@ -151,7 +148,7 @@ Result<KeptPoints> PointPruner::prune(Archive& archive, const std::set<std::stri
     const auto erased_at = tier::erased_at(name);
     std::string_view rest = name;
     const bool is_unused =
-        erased_at ? *erased_at <= oldest_end : take_number(rest) && !in_use.contains(name);
+        erased_at ? *erased_at <= oldest_end : take_name_part(rest) && !in_use.contains(name);
     if (!is_unused) continue;
     if (unused_before.contains(name)) GANTRY_TRY(archive.remove(name));
     unused_.insert(name);

@@ -8,10 +8,10 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
 
 #include "base/bytes.h"
 #include "base/crc32.h"
+#include "base/decimal.h"
 
 namespace gantry::bucket {
 namespace {
@@ -81,10 +81,8 @@ std::string lower_case(std::string text) {
 }
 
 std::optional<std::int64_t> whole_number(std::string_view text, int base) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  if (error != std::errc() || end != text.data() + text.size() || number < 0) return std::nullopt;
-  return number;
+  const auto number = parse_integer<std::int64_t>(text, base);
+  return number >= 0 ? number : std::nullopt;
 }
 
 std::string xml_text(std::string_view xml, std::string_view name) {

@@ -3,7 +3,7 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
+#include "base/decimal.h"
 
 namespace gantry::client {
 namespace {
@@ -65,11 +65,7 @@ bool has_code(const protocol::Command& answer, protocol::ResponseCode code) {
 Result<std::int64_t> int_field(const protocol::Command& answer, std::string_view name,
                                std::string_view who) {
   const auto text = answer.find(name);
-  std::int64_t value = 0;
-  if (text) {
-    const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-    if (error == std::errc{} && end == text->data() + text->size()) return value;
-  }
+  if (const auto value = parse_integer<std::int64_t>(text.value_or(""))) return *value;
   return make_error(ErrorCode::kCorrupt, fmt::format("{}: the response's field {} is {}", who, name,
                                                      text ? "not a number" : "missing"));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <charconv>
 
+#include "base/decimal.h"
 #include "client/broker.h"
 #include "client/broker_calls.h"
 #include "protocol/json_lenient.h"
@@ -10,7 +10,9 @@ namespace {
 
 template <class Integer>
 bool read_integer(std::string_view text, Integer& value) {
-  return std::from_chars(text.data(), text.data() + text.size(), value).ec == std::errc();
+  const auto number = take_leading_number<Integer>(text);
+  value = number.value_or(value);
+  return number.has_value();
 }
 
 bool add_offset(protocol::JsonNode entry, Broker::Offsets& offsets) {

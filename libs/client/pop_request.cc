@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "base/decimal.h"
 #include "client/answer.h"
 #include "protocol/request_headers.h"
 
@@ -24,13 +24,6 @@ std::string_view cut(std::string_view& text, char separator) {
   const std::string_view part = text.substr(0, at);
   text.remove_prefix(at == std::string_view::npos ? text.size() : at + 1);
   return part;
-}
-
-std::optional<std::int64_t> number(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
 }
 
 // Brokers describe what they give queue by queue: "retry queue value;retry queue value".
@@ -102,11 +95,11 @@ Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& ans
     const auto start = std::ranges::find_if(popped->starts, [&](const OfQueue& of) {
       return of.retry == queue.retry && of.queue_id == queue.queue_id;
     });
-    const auto queue_id = number(queue.queue_id);
+    const auto queue_id = parse_integer<std::int64_t>(queue.queue_id);
     std::string_view offsets = queue.value;
     while (!offsets.empty()) {
       const std::string_view text = cut(offsets, ',');
-      const auto offset = number(text);
+      const auto offset = parse_integer<std::int64_t>(text);
       if (start == popped->starts.end() || !queue_id || !offset) {
         return make_error(ErrorCode::kCorrupt,
                           fmt::format("{}: the response's field msgOffsetInfo has '{}' for queue "

@@ -4,9 +4,9 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 
+#include "base/decimal.h"
 #include "config/tls_server_mode.h"
 
 namespace gantry::config {
@@ -18,10 +18,7 @@ bool is_host_port(std::string_view text) {
   const bool bracketed = host.size() > 2 && host.front() == '[' && host.back() == ']';
   if (!bracketed && host.find_first_of(":[]") != std::string_view::npos) return false;
   if (!is_plain_name(host)) return false;
-  const std::string_view digits = text.substr(colon + 1);
-  int port = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  return error == std::errc() && end == digits.data() + digits.size() && port >= 1 && port <= 65535;
+  return parse_integer<std::uint16_t>(text.substr(colon + 1)) > 0;
 }
 
 bool is_ip_address(std::string_view text) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <charconv>
 #include <cstddef>
 
+#include "base/decimal.h"
 #include "config/broker_config.h"
 
 namespace gantry::config {
@@ -28,12 +28,10 @@ Result<std::vector<std::int64_t>> parse_delay_levels(std::string_view text) {
   constexpr std::int64_t kLongestMs = 10LL * 365 * 86'400'000;
   std::vector<std::int64_t> levels;
   for (const std::string& item : split_list(text, ' ')) {
-    const char* number_end = item.data() + item.size() - 1;
-    std::int64_t number = 0;
-    const auto [end, error] = std::from_chars(item.data(), number_end, number);
-    const std::int64_t unit = unit_of(*number_end);
-    const bool good = error == std::errc() && end == number_end && unit > 0 && number >= 0 &&
-                      number <= kLongestMs / unit;
+    const auto digits = std::string_view(item).substr(0, item.size() - 1);
+    const std::int64_t number = parse_integer<std::int64_t>(digits).value_or(-1);
+    const std::int64_t unit = unit_of(item.back());
+    const bool good = unit > 0 && number >= 0 && number <= kLongestMs / unit;
     if (!good) {
       return make_error(ErrorCode::kInvalidArgument,
                         "delay \"" + item + "\" is not a whole number followed by s, m, h or d");

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 
 namespace gantry::config {
 namespace {
@@ -62,10 +63,8 @@ std::int64_t unit_ms(TimeUnit unit) {
 template <class T>
 std::optional<T> parse_whole(std::string_view text) {
   if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);  // as Java
-  T value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  const auto value = take_leading_number<T>(text);
+  return text.empty() ? value : std::nullopt;
 }
 
 // A number followed by one of `suffixes`, multiplied out.
@@ -92,7 +91,7 @@ std::optional<std::int64_t> parse_duration(std::string_view text, TimeUnit unit)
   return *ms / divisor;
 }
 
-std::optional<std::int64_t> parse_integer(const OptionSpec& spec, std::string_view text) {
+std::optional<std::int64_t> parse_integer_option(const OptionSpec& spec, std::string_view text) {
   switch (spec.type) {
     case OptionType::kSize:
       return parse_scaled(text, kSizeSuffixes);
@@ -215,7 +214,7 @@ Result<OptionValue> parse_option(const OptionSpec& spec, std::string_view raw) {
     case OptionType::kLong:
     case OptionType::kSize:
     case OptionType::kDuration: {
-      const auto value = parse_integer(spec, text);
+      const auto value = parse_integer_option(spec, text);
       if (!value || !in_range(spec, static_cast<double>(*value))) return refuse();
       return *value;
     }

@@ -4,8 +4,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
+
+#include "base/decimal.h"
 
 namespace gantry {
 namespace {
@@ -15,11 +16,9 @@ constexpr std::string_view kPrefix = kOpening.substr(1);
 constexpr std::size_t kDigits = 3;
 
 std::optional<Cause> from_digits(std::string_view digits) {
-  if (digits.size() != kDigits) return std::nullopt;
-  std::uint16_t number = 0;
-  const char* const end = digits.data() + kDigits;
-  if (std::from_chars(digits.data(), end, number).ptr != end) return std::nullopt;
-  return Cause{number};
+  const auto number = parse_integer<std::uint16_t>(digits);
+  if (digits.size() != kDigits || !number) return std::nullopt;
+  return Cause{*number};
 }
 
 }  // namespace

@@ -3,9 +3,8 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
-
 #include "base/bytes.h"
+#include "base/decimal.h"
 
 namespace gantry::grpc_server {
 
@@ -28,10 +27,9 @@ std::optional<std::string_view> take_frame(std::string_view& frames) {
 std::optional<std::int64_t> parse_timeout_ms(std::string_view text) {
   if (text.size() < 2) return std::nullopt;
   std::uint32_t number = 0;
-  const auto [unit, error] = std::from_chars(text.data(), &text.back(), number);
-  if (error != std::errc() || unit != &text.back()) return std::nullopt;
+  if (!read_decimal(text.substr(0, text.size() - 1), number)) return std::nullopt;
   const std::int64_t count = number;
-  switch (*unit) {
+  switch (text.back()) {
     case 'H':
       return count * 3'600'000;
     case 'M':

@@ -6,8 +6,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
+
+#include "base/decimal.h"
 
 namespace gantry::http {
 namespace {
@@ -68,10 +69,8 @@ std::string percent_decode(std::string_view text, bool plus_is_space) {
   std::string decoded;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] == '%' && i + 2 < text.size()) {
-      const char* const digits = text.data() + i + 1;
-      unsigned char byte = 0;
-      if (std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-        decoded.push_back(static_cast<char>(byte));
+      if (const auto byte = parse_integer<unsigned char>(text.substr(i + 1, 2), 16)) {
+        decoded.push_back(static_cast<char>(*byte));
         i += 2;
         continue;
       }

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
 
 #include "base/crc32.h"
+#include "base/decimal.h"
 
 namespace gantry::index {
 namespace {
@@ -167,12 +167,9 @@ std::optional<RunFileName> parse_run_file_name(std::string_view name) {
   name.remove_suffix(kSuffix.size());
   if (name.size() < kNameDigits + 2 || name[kNameDigits] != '-') return std::nullopt;
   RunFileName parsed;
-  const char* dash = name.data() + kNameDigits;
-  const char* end = name.data() + name.size();
-  const auto begin = std::from_chars(name.data(), dash, parsed.begin.v);
-  const auto level = std::from_chars(dash + 1, end, parsed.level);
-  if (begin.ec != std::errc{} || begin.ptr != dash || parsed.begin.v < 0) return std::nullopt;
-  if (level.ec != std::errc{} || level.ptr != end) return std::nullopt;
+  if (!read_decimal(name.substr(0, kNameDigits), parsed.begin.v) || parsed.begin.v < 0 ||
+      !read_decimal(name.substr(kNameDigits + 1), parsed.level))
+    return std::nullopt;
   return parsed;
 }
 

@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "base/decimal.h"
 #include "logging/log.h"
 #include "runtime/open_files.h"
 
@@ -40,12 +40,8 @@ std::vector<std::string> each_once(std::vector<std::string> names) {
 }
 
 std::optional<std::int32_t> parse_queue_id(std::string_view name) {
-  std::int32_t id = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
-  if (error != std::errc{} || end != name.data() + name.size() || id < 0 || id > kQueueIdMax) {
-    return std::nullopt;
-  }
-  return id;
+  const auto id = parse_integer<std::int32_t>(name);
+  return id >= 0 && id <= kQueueIdMax ? id : std::nullopt;
 }
 
 }  // namespace

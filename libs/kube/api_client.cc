@@ -5,11 +5,12 @@
 #include <openssl/x509.h>
 
 #include <algorithm>
-#include <charconv>
 #include <condition_variable>
 #include <mutex>
 #include <optional>
 #include <utility>
+
+#include "base/decimal.h"
 
 namespace gantry::kube {
 namespace {
@@ -53,9 +54,8 @@ std::string verify_text(long result) {
 }
 
 std::optional<std::chrono::seconds> parse_retry_after(const std::string& text) {
-  std::int64_t seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (error != std::errc() || end != text.data() + text.size() || seconds <= 0) return std::nullopt;
+  const std::int64_t seconds = parse_integer<std::int64_t>(text).value_or(0);
+  if (seconds <= 0) return std::nullopt;
   return std::chrono::seconds(std::min<std::int64_t>(seconds, 3600));
 }
 

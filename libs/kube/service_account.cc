@@ -5,11 +5,12 @@
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+
+#include "base/decimal.h"
 
 namespace gantry::kube {
 namespace {
@@ -61,8 +62,7 @@ Result<ServiceAccount> find_service_account(const std::string& directory,
                           ": expected the address of the Kubernetes API, as every pod has it");
   }
   const std::string port = environment(kPort);
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), account.port);
-  if (error != std::errc() || end != port.data() + port.size() || account.port == 0) {
+  if (!read_decimal(port, account.port) || account.port == 0) {
     return make_error(ErrorCode::kInvalidArgument, std::string("environment variable ") + kPort +
                                                        " has the value \"" + port +
                                                        "\": expected a port from 1 to 65535");

@@ -2,11 +2,11 @@
 #include "kube/stateful_sets.h"
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "json/fields.h"
 #include "json/parse.h"
 
@@ -46,11 +46,7 @@ std::optional<PodOrdinal> parse_pod_name(std::string_view pod) {
   if (dash == std::string_view::npos || dash == 0) return std::nullopt;
   const std::string_view digits = pod.substr(dash + 1);
   PodOrdinal parsed{.stateful_set = std::string(pod.substr(0, dash))};
-  const auto [end, error] =
-      std::from_chars(digits.data(), digits.data() + digits.size(), parsed.ordinal);
-  if (error != std::errc() || end != digits.data() + digits.size() || parsed.ordinal < 0) {
-    return std::nullopt;
-  }
+  if (!read_decimal(digits, parsed.ordinal) || parsed.ordinal < 0) return std::nullopt;
   // "b-01" is no name that a StatefulSet gives.
   if (digits.size() > 1 && digits.front() == '0') return std::nullopt;
   return parsed;

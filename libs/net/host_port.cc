@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <charconv>
 
+#include "base/decimal.h"
 #include "net/connection.h"
 
 namespace gantry::net {
@@ -31,8 +31,7 @@ Result<HostPort> parse_host_port(std::string_view text) {
   }
   if (host.empty()) return bad("has no host");
   HostPort result;
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), result.port);
-  if (error != std::errc() || end != port.data() + port.size() || result.port == 0) {
+  if (!read_decimal(port, result.port) || result.port == 0) {
     return bad("the port is not a number from 1 to 65535");
   }
   result.host = host;

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "protocol/body_fields.h"
 
 namespace gantry::protocol {
@@ -11,10 +12,9 @@ namespace {
 
 template <class T>
 bool parse_exactly(std::string_view text, T& out) {
-  T value{};
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || stop != text.data() + text.size()) return false;
-  out = value;
+  const auto value = take_leading_number<T>(text);
+  if (!value || !text.empty()) return false;
+  out = *value;
   return true;
 }
 

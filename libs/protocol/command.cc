@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/command.h"
 
-#include <charconv>
-
 #include "base/ascii.h"
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "protocol/json_header.h"
 #include "protocol/rocketmq_header.h"
 
@@ -24,10 +23,7 @@ std::optional<T> parse_whole(std::optional<std::string_view> text) {
     ++begin;
     if (begin != end && *begin == '-') return std::nullopt;
   }
-  T value = 0;
-  const auto [stop, error] = std::from_chars(begin, end, value);
-  if (error != std::errc() || stop != end) return std::nullopt;
-  return value;
+  return parse_integer<T>({begin, end});
 }
 
 }  // namespace

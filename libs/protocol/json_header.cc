@@ -5,12 +5,12 @@
 #include "protocol/json_header.h"
 
 #include <bit>
-#include <charconv>
 #include <cstring>
 #include <limits>
 #include <string>
 
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "protocol/json_number.h"
 #include "protocol/json_scan.h"
 #include "protocol/json_unescape.h"
@@ -316,8 +316,7 @@ bool HeaderParser::parse_int_slow(std::int32_t& value) {
     return false;
   }
   std::int32_t parsed = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), parsed);
-  if (!whole || error != std::errc() || stop != text.data() + text.size()) {
+  if (!whole || !read_decimal(text, parsed)) {
     return fail(at, "expected a whole number of 32 bits");
   }
   value = parsed;

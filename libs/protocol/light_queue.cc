@@ -2,9 +2,9 @@
 #include "protocol/light_queue.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
+#include "base/decimal.h"
 #include "protocol/properties.h"
 
 namespace gantry::protocol {
@@ -17,9 +17,7 @@ std::string_view take_list_item(std::string_view& list) {
 }
 
 bool take_list_number(std::string_view& list, std::int64_t& number) {
-  const std::string_view item = take_list_item(list);
-  const auto [end, error] = std::from_chars(item.data(), item.data() + item.size(), number);
-  return error == std::errc() && end == item.data() + item.size();
+  return read_decimal(take_list_item(list), number);
 }
 
 }  // namespace

@@ -4,7 +4,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/decimal.h"
 
 namespace gantry::protocol {
 namespace {
@@ -30,10 +31,8 @@ Result<LogPosition> parse_last_key(std::string_view last_key, const QueryTarget&
   const std::string_view rest = last_key.substr(hour);
   const std::size_t last = rest.rfind('@');
   if (rest.starts_with(middle) && last >= middle.size()) {
-    LogPosition position;
-    const char* const end = rest.data() + rest.size();
-    const auto [read, error] = std::from_chars(rest.data() + last + 1, end, position.v);
-    if (error == std::errc() && read == end && position.v >= 0) return position;
+    const auto position = parse_integer<std::int64_t>(rest.substr(last + 1));
+    if (position >= 0) return LogPosition(*position);
   }
   return make_error(ErrorCode::kInvalidArgument,
                     fmt::format("lastKey '{}' does not end a page of this query: expected "

@@ -2,9 +2,9 @@
 // What follows from the name of a queue alone, for brokers and tools. Pure functions.
 #pragma once
 
-#include <charconv>
 #include <string_view>
 
+#include "base/decimal.h"
 #include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
 #include "protocol/lite.h"
@@ -43,9 +43,7 @@ inline QueueOffset offset_in(std::string_view queue, const RecordView& record) {
     names.remove_prefix(names.find(',') + 1);
     offsets.remove_prefix(offsets.find(',') + 1);
   }
-  QueueOffset offset = record.queue_offset;
-  std::from_chars(offsets.data(), offsets.data() + offsets.size(), offset.v);
-  return offset;
+  return QueueOffset(leading_number(offsets, record.queue_offset.v));
 }
 
 }  // namespace gantry::protocol

@@ -4,8 +4,8 @@
 #include <fmt/compile.h>
 
 #include <array>
-#include <charconv>
 
+#include "base/decimal.h"
 #include "protocol/base64.h"
 
 namespace gantry::protocol {
@@ -38,9 +38,7 @@ Result<RecallHandle> decode_recall_handle(std::string_view text) {
     rest.remove_prefix(space + 1);
   }
   RecallHandle handle{std::string(parts[1]), std::string(parts[2]), 0, std::string(parts[4])};
-  const char* const end = parts[3].data() + parts[3].size();
-  const auto [rest, error] = std::from_chars(parts[3].data(), end, handle.deliver_ms);
-  if (count < kParts || parts[0] != "v1" || error != std::errc() || rest != end ||
+  if (count < kParts || parts[0] != "v1" || !read_decimal(parts[3], handle.deliver_ms) ||
       handle.topic.empty() || handle.broker_name.empty() || handle.unique_key.empty() ||
       bytes->find_first_of("\x01\x02") != std::string::npos) {  // they would begin other properties
     return make_error(ErrorCode::kInvalidArgument,

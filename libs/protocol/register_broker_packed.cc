@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/register_broker_packed.h"
 
-#include <charconv>
-
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "protocol/body_fields.h"
 
 namespace gantry::protocol {
@@ -67,18 +66,13 @@ std::string_view take_word(std::string_view& line) {
   return word;
 }
 
-bool take_number(std::string_view& line, std::int32_t& out) {
-  const std::string_view word = take_word(line);
-  const auto [stop, error] = std::from_chars(word.data(), word.data() + word.size(), out);
-  return error == std::errc() && stop == word.data() + word.size();
-}
-
 Result<TopicConfig> parse_topic_line(std::string_view line) {
   TopicConfig config;
   config.topic_name = take_word(line);
   if (config.topic_name.empty()) return broken_body("topic line without a name");
-  if (!take_number(line, config.read_queue_nums) || !take_number(line, config.write_queue_nums) ||
-      !take_number(line, config.perm)) {
+  if (!read_decimal(take_word(line), config.read_queue_nums) ||
+      !read_decimal(take_word(line), config.write_queue_nums) ||
+      !read_decimal(take_word(line), config.perm)) {
     return broken_body("wrong number in the line of topic " + config.topic_name);
   }
   const Result<TopicFilterType> type = topic_filter_type_from_name(take_word(line));

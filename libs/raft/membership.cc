@@ -3,8 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <set>
+
+#include "base/decimal.h"
 
 namespace gantry::raft {
 namespace {
@@ -26,10 +27,8 @@ Result<Member> decode_member(std::string_view line) {
   const std::string_view number = next_word(line);
   const std::string_view role = next_word(line);
   member.address = line;
-  const auto [end, error] =
-      std::from_chars(number.data(), number.data() + number.size(), member.number);
-  if (member.id.empty() || error != std::errc{} || end != number.data() + number.size() ||
-      member.number < 1 || (role != "voter" && role != "learner")) {
+  if (member.id.empty() || !read_decimal(number, member.number) || member.number < 1 ||
+      (role != "voter" && role != "learner")) {
     return make_error(
         ErrorCode::kCorrupt,
         "membership: expected 'member=<id> <number> voter|learner <address>', got '" + whole + "'");
@@ -57,10 +56,8 @@ std::string era_line(const Era& era) {
 Result<void> decode_era(std::string_view line, Era& era) {
   bool is_valid = !line.contains(';');
   for (std::int64_t* const number : {&era.number, &era.fork.v, &era.term.v, &era.wall_ms}) {
-    const std::string_view word = next_word(line);
-    const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), *number);
-    is_valid = is_valid && error == std::errc{} && end == word.data() + word.size() &&
-               *number >= 0 && *number < INT64_MAX / 2;
+    is_valid = read_decimal(next_word(line), *number) && is_valid && *number >= 0 &&
+               *number < INT64_MAX / 2;
   }
   const auto* const kind = std::ranges::find(kEraKinds, next_word(line));
   era.id = next_word(line);

@@ -2,10 +2,11 @@
 // The payload of our small state files: lines `key=value`, so that a person can read them.
 #pragma once
 
-#include <charconv>
 #include <map>
 #include <string>
 #include <string_view>
+
+#include "base/decimal.h"
 
 namespace gantry::replog {
 
@@ -29,10 +30,7 @@ class KeyValueText {
     return it == values_.end() ? std::string() : it->second;
   }
   std::int64_t get_int(const std::string& key, std::int64_t fallback) const {
-    const std::string text = get(key);
-    std::int64_t value = fallback;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc{} && end == text.data() + text.size() ? value : fallback;
+    return parse_integer<std::int64_t>(get(key)).value_or(fallback);
   }
   std::string text() const {
     std::string out;

@@ -4,9 +4,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <mutex>
 
+#include "base/decimal.h"
 #include "logging/log.h"
 
 namespace gantry::replog {
@@ -17,13 +17,8 @@ constexpr Logger kLog("replog");
 std::string position_file_name(std::int64_t position) { return fmt::format("{:020}", position); }
 
 std::optional<std::int64_t> parse_position_file_name(std::string_view name) {
-  std::int64_t position = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), position);
-  if (name.size() != 20 || error != std::errc{} || end != name.data() + name.size() ||
-      position < 0) {
-    return std::nullopt;
-  }
-  return position;
+  const auto position = parse_integer<std::int64_t>(name);
+  return name.size() == 20 && position >= 0 ? position : std::nullopt;
 }
 
 Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options options) {

@@ -3,12 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 #include <system_error>
 #include <utility>
 
+#include "base/decimal.h"
 #include "protocol/dedup_properties.h"
 #include "protocol/json_lenient.h"
 #include "protocol/json_writer.h"
@@ -28,12 +28,8 @@ std::unexpected<Error> corrupt(std::string message) {
 
 template <class Number>
 Result<Number> number_of(std::string_view text, std::string_view what) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) {
-    return corrupt(fmt::format("{}: \"{}\" is not a whole number", what, text));
-  }
-  return number;
+  if (const auto number = parse_integer<Number>(text)) return *number;
+  return corrupt(fmt::format("{}: \"{}\" is not a whole number", what, text));
 }
 
 Result<protocol::DataVersion> version_of(const JsonNode& root) {

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "protocol/dedup_properties.h"
 #include "protocol/topic_placement.h"
 #include "state/system_topics.h"
@@ -80,9 +80,7 @@ Result<void> check_value(const AttributeRule& rule, std::string_view value) {
     std::int64_t number = 0;
     // Java reads a leading plus sign too.
     const std::string_view digits = value.starts_with('+') ? value.substr(1) : value;
-    const char* end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, number);
-    if (error != std::errc() || stop != end) {
+    if (!read_decimal(digits, number)) {
       return refuse(fmt::format("For input string: \"{}\"", value));
     }
     if (number >= rule.min && number <= rule.max) return {};

@@ -4,12 +4,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <utility>
 
 #include "base/bytes.h"
 #include "base/crc32.h"
+#include "base/decimal.h"
 #include "state/snapshot_format.h"
 
 namespace gantry::state {
@@ -25,10 +25,7 @@ std::optional<LogPosition> position_of(std::string_view name) {
   if (!name.starts_with(kPrefix) || name.size() != kPrefix.size() + kDigits) return std::nullopt;
   name.remove_prefix(kPrefix.size());
   std::int64_t position = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), position);
-  if (error != std::errc() || end != name.data() + name.size() || position < 0) {
-    return std::nullopt;
-  }
+  if (!read_decimal(name, position) || position < 0) return std::nullopt;
   return LogPosition(position);
 }
 

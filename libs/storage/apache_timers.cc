@@ -4,13 +4,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "base/decimal.h"
 #include "logging/log.h"
 #include "protocol/properties.h"
 #include "protocol/timer_bodies.h"
@@ -58,9 +58,7 @@ class Copies {
  public:
   // In the order of the log.
   void add(const protocol::RecordView& record, const RecordFacts& facts) {
-    const std::string_view text = property_of(record, kRollTimes);
-    std::int32_t rolls = 0;
-    std::from_chars(text.data(), text.data() + text.size(), rolls);
+    const auto rolls = leading_number<std::int32_t>(property_of(record, kRollTimes));
     const RecordStep step = step_in(record.prepared_transaction_offset);
     if (const auto* const moved = std::get_if<TimerMove>(&step)) {
       replaced_.insert(moved->from);

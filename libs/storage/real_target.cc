@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/real_target.h"
 
-#include <charconv>
-
+#include "base/decimal.h"
 #include "protocol/properties.h"
 
 namespace gantry::storage {
@@ -21,11 +20,8 @@ struct TargetProperties {
   }
 
   std::optional<RealTarget> target() const {
-    RealTarget found{topic, -1};
-    const char* const end = queue.data() + queue.size();
-    const auto [rest, error] = std::from_chars(queue.data(), end, found.queue_id);
-    if (topic.empty() || error != std::errc() || rest != end || found.queue_id < 0)
-      return std::nullopt;
+    const RealTarget found{topic, parse_integer<std::int32_t>(queue).value_or(-1)};
+    if (topic.empty() || found.queue_id < 0) return std::nullopt;
     return found;
   }
 

@@ -2,11 +2,11 @@
 // What queues and index need to know about a record's properties, gathered in one pass.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <string_view>
 
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "protocol/properties.h"
 
 namespace gantry::storage {
@@ -35,16 +35,15 @@ struct RecordFacts {
             facts.keys = value;
           break;
         case 5:
-          if (same_text(name, protocol::property::kDelay)) {
-            std::from_chars(value.data(), value.data() + value.size(), facts.delay_level);
-          }
+          if (same_text(name, protocol::property::kDelay))
+            facts.delay_level = leading_number(value, facts.delay_level);
           break;
         case 8:
           if (same_text(name, protocol::property::kUniqKey)) facts.uniq_key = value;
           break;
         case 12:
           if (same_text(name, protocol::property::kTimerOutMs)) {
-            std::from_chars(value.data(), value.data() + value.size(), facts.timer_out_ms);
+            facts.timer_out_ms = leading_number(value, facts.timer_out_ms);
           } else if (same_text(name, protocol::property::kLiteTopic)) {
             facts.lite = value;
           }
@@ -57,14 +56,12 @@ struct RecordFacts {
           if (same_text(name, protocol::property::kLightQueueLinks)) facts.has_light_queues = true;
           break;
         case 23:
-          if (same_text(name, protocol::property::kTimerPostponedMs)) {
-            std::from_chars(value.data(), value.data() + value.size(), facts.postponed_from_ms);
-          }
+          if (same_text(name, protocol::property::kTimerPostponedMs))
+            facts.postponed_from_ms = leading_number(value, facts.postponed_from_ms);
           break;
         case 24:
-          if (same_text(name, protocol::property::kLiteOffset)) {
-            std::from_chars(value.data(), value.data() + value.size(), facts.lite_offset);
-          }
+          if (same_text(name, protocol::property::kLiteOffset))
+            facts.lite_offset = leading_number(value, facts.lite_offset);
           break;
         default:
           break;

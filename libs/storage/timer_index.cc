@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
+#include "base/decimal.h"
 #include "logging/log.h"
 
 namespace gantry::storage {
@@ -54,11 +54,8 @@ Result<void> TimerIndex::clear() {
 void TimerIndex::find_slots() {
   queues_.watch([] {});  // after a load, reads of corrupt entries fail until the index is rebuilt
   slots_.clear();
-  for (const std::string& name : queues_.topics()) {
-    std::int64_t slot = 0;
-    std::from_chars(name.data(), name.data() + name.size(), slot);
-    slots_.insert(slot);
-  }
+  for (const std::string& name : queues_.topics())
+    slots_.insert(leading_number<std::int64_t>(name));
 }
 
 void TimerIndex::relax() {

@@ -2,9 +2,9 @@
 #include "storage/transaction_records.h"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
+#include "base/decimal.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
 #include "storage/real_target.h"
@@ -15,20 +15,12 @@ namespace {
 constexpr std::int64_t kMsPerSecond = 1000;
 constexpr char kOffsetSeparator = ',';
 
-template <class T>
-std::optional<T> number(std::string_view text) {
-  T value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 }  // namespace
 
 std::int64_t immunity_ms(std::string_view properties) {
   const auto text = protocol::find_property(properties, protocol::property::kCheckImmunityTime);
   if (!text) return -1;
-  const auto seconds = number<std::int64_t>(*text);
+  const auto seconds = parse_integer<std::int64_t>(*text);
   if (!seconds || *seconds < 0) return -1;
   if (*seconds > std::numeric_limits<std::int64_t>::max() / kMsPerSecond) {
     return std::numeric_limits<std::int64_t>::max();
@@ -51,7 +43,7 @@ std::optional<state::OpenTransaction> opened_by(const protocol::RecordView& reco
   open.immunity_ms = immunity_ms(record.properties);
   const auto checks =
       protocol::find_property(record.properties, protocol::property::kTransactionCheckTimes);
-  if (checks) open.checks = std::max(0, number<std::int32_t>(*checks).value_or(0));
+  if (checks) open.checks = std::max(0, parse_integer<std::int32_t>(*checks).value_or(0));
   return open;
 }
 
@@ -66,7 +58,8 @@ std::vector<QueueOffset> ended_by(const protocol::RecordView& record) {
   std::string_view text = record.body;
   while (!text.empty()) {
     const std::size_t end = text.find(kOffsetSeparator);
-    if (const auto offset = number<std::int64_t>(text.substr(0, end))) ended.emplace_back(*offset);
+    if (const auto offset = parse_integer<std::int64_t>(text.substr(0, end)))
+      ended.emplace_back(*offset);
     if (end == std::string_view::npos) break;
     text.remove_prefix(end + 1);
   }

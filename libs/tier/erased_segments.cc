@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <set>
 
+#include "base/decimal.h"
 #include "tier/segment_copy.h"
 
 namespace gantry::tier {
@@ -26,13 +26,13 @@ std::optional<state::Segment> marked_rewrite(const std::string& name) {
   if (at == std::string::npos) return std::nullopt;
   state::Segment segment;
   segment.upload = name.substr(0, at);
-  const char *next = name.data() + at + kRewriteMarker.size(), *const end =
-                                                                   name.data() + name.size();
+  std::string_view rest = std::string_view(name).substr(at + kRewriteMarker.size());
   for (std::int64_t* const number : marked_numbers(segment)) {
-    if (next == end) return std::nullopt;
-    const auto parsed = std::from_chars(next + 1, end, *number);
-    if (parsed.ec != std::errc()) return std::nullopt;
-    next = parsed.ptr;
+    if (rest.empty()) return std::nullopt;
+    rest.remove_prefix(1);
+    const auto parsed = take_leading_number<std::int64_t>(rest);
+    if (!parsed) return std::nullopt;
+    *number = *parsed;
   }
   return segment;
 }
@@ -55,9 +55,7 @@ Result<void> mark_erased(bucket::Bucket& bucket, const std::string& lineage,
 
 std::optional<LogPosition> erased_at(std::string_view name) {
   if (!name.starts_with(kErasedFolder)) return std::nullopt;
-  LogPosition position;
-  std::from_chars(name.data() + kErasedFolder.size(), name.data() + name.size(), position.v);
-  return position;
+  return LogPosition(leading_number<std::int64_t>(name.substr(kErasedFolder.size())));
 }
 
 Result<std::vector<AbsentSegment>> find_absent(bucket::Bucket& bucket, const std::string& lineage,

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/decimal.h"
 #include "errors/cause.h"
 #include "logging/log.h"
 
@@ -75,8 +75,7 @@ Result<std::vector<std::string>> Heartbeat::running(bucket::Bucket& bucket,
     if (!sign) return std::unexpected(sign.error());
     Seen& seen = seen_[lineage];
     if (seen.content != *sign) seen = {*sign, now.steady_ms};
-    std::int64_t lease = lease_ms(now);
-    std::from_chars(sign->data(), sign->data() + sign->size(), lease);
+    const std::int64_t lease = leading_number(*sign, lease_ms(now));
     if (now.steady_ms - seen.since_ms < std::clamp(lease, kLeaseMsMin, kLeaseMsMax))
       found.push_back(lineage);
   }

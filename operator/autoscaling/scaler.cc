@@ -3,10 +3,10 @@
 
 #include <grpcpp/grpcpp.h>
 
-#include <charconv>
 #include <chrono>
 #include <utility>
 
+#include "base/decimal.h"
 #include "external_scaler.grpc.pb.h"
 #include "operator/autoscaling/activity_streams.h"
 #include "operator/autoscaling/scaler_tls.h"
@@ -43,9 +43,7 @@ std::string metadata_of(const ScaledObjectRef& ref, const char* name) {
 // KEDA reads the target only when the ScaledObject changes. So the target in the ScaledObject that
 // KEDA has seen decides, even if the resource has another by now.
 std::int64_t target_of(const ScaledObjectRef& ref, const LagEntry& entry) {
-  const std::string text = metadata_of(ref, kTargetMetadata);
-  std::int64_t target = 0;
-  std::from_chars(text.data(), text.data() + text.size(), target);
+  const auto target = leading_number<std::int64_t>(metadata_of(ref, kTargetMetadata));
   return target > 0 ? target : entry.lag_per_replica;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sidecar/leader_label/leader_label.h"
 
-#include <charconv>
+#include "base/decimal.h"
 
 namespace gantry::sidecar {
 namespace {
@@ -14,10 +14,8 @@ constexpr const char* kTermAnnotation = "gantry.dev/leader-term";
 std::optional<std::int64_t> LeaderLabel::term_of(const kube::Pod& pod) const {
   const auto label = pod.labels.find(key_);
   if (label == pod.labels.end() || label->second != kLeaderValue) return std::nullopt;
-  std::int64_t term = 0;
-  if (const auto said = pod.annotations.find(kTermAnnotation); said != pod.annotations.end())
-    std::from_chars(said->second.data(), said->second.data() + said->second.size(), term);
-  return term;
+  const auto said = pod.annotations.find(kTermAnnotation);
+  return said == pod.annotations.end() ? 0 : leading_number<std::int64_t>(said->second);
 }
 
 kube::LabelChanges LeaderLabel::setting(std::int64_t term) const {

@@ -4,11 +4,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "base/decimal.h"
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/lag/lag_service.h"
 #include "protocol/group_topics.h"
@@ -55,8 +55,7 @@ std::expected<TopicsOfGroup, Refusal> topics_at(std::string_view positions,
   while (named.size() < count) {
     const std::string_view text = take_field(positions, ',');
     std::size_t position = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), position);
-    if (error != std::errc() || end != text.data() + text.size() || position >= topics.size()) {
+    if (!read_decimal(text, position) || position >= topics.size()) {
       return refuse_load_request(
           fmt::format("groupTopics has '{:.32}', which is no position in a list of {} topics", text,
                       topics.size()));

@@ -4,7 +4,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/decimal.h"
 
@@ -23,15 +22,13 @@ std::string encode_epochs(std::span<const raft::Epoch> epochs) {
 
 Result<std::vector<raft::Epoch>> decode_epochs(std::string_view text) {
   std::vector<raft::Epoch> epochs;
-  const char* const end = text.data() + text.size();
-  for (const char* at = text.data(); at != end;) {
+
+  while (!text.empty()) {
     raft::Epoch epoch;
     std::int64_t apache = 0;
     for (std::int64_t* const number : {&epoch.term.v, &epoch.start.v, &apache}) {
-      const auto [rest, error] = std::from_chars(at, end, *number);
-      if (error != std::errc() || rest == end || *number < 0)
+      if (!take_separated(text, *number) || *number < 0)
         return make_error(ErrorCode::kCorrupt, "the list of epochs is malformed");
-      at = rest + 1;
     }
     if (!epochs.empty() && epoch.start < epochs.back().start)
       return make_error(ErrorCode::kCorrupt, "the epochs are out of order");

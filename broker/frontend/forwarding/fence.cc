@@ -4,9 +4,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/decimal.h"
 #include "remoting/exchange.h"
 
 namespace gantry::broker {
@@ -27,13 +27,8 @@ struct Token {
 // Returns term 0 for a malformed fencing token. No leader has that term, so the token is rejected.
 Token parse_token(std::string_view text) {
   Token token;
-  const char *at = text.data(), *const end = at + text.size();
-  for (std::int64_t* const number : {&token.term.v, &token.epoch}) {
-    const auto [rest, error] = std::from_chars(at, end, *number);
-    if (error != std::errc() || rest == end) return {};
-    at = rest + 1;
-  }
-  token.forwarder = {at, end};
+  if (!take_separated(text, token.term.v) || !take_separated(text, token.epoch)) return {};
+  token.forwarder = text;
   return token.epoch <= kEpochMax && token.forwarder.size() <= kForwarderBytesMax ? token : Token();
 }
 

@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <memory>
 #include <unordered_set>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "base/string_hash.h"
 #include "broker/frontend/auth/request_needs.h"
 #include "protocol/compression.h"
@@ -151,14 +151,6 @@ std::expected<void, Problem> check_properties(const wire::Message& message) {
                           message.properties_size(), bytes, kPropertiesMax, kPropertyBytesMax)});
 }
 
-// Returns 0 if the text is not a number.
-template <class Number>
-Number number_in(std::string_view text) {
-  Number number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 void fill_system(wire::SystemProperties& system, std::string_view name, std::string_view value) {
   if (name == property::kUniqKey) {
     system.set_message_id(as_utf8(value));
@@ -169,7 +161,7 @@ void fill_system(wire::SystemProperties& system, std::string_view name, std::str
   } else if (name == property::kBornHost) {
     system.set_born_host(as_utf8(value));
   } else if (name == property::kBornTimestamp) {
-    set(*system.mutable_born(), number_in<std::int64_t>(value));
+    set(*system.mutable_born(), leading_number<std::int64_t>(value));
   } else if (name == property::kShardingKey) {
     system.set_message_group(as_utf8(value));
   } else if (name == property::kTraceContext) {
@@ -177,12 +169,12 @@ void fill_system(wire::SystemProperties& system, std::string_view name, std::str
   } else if (name == property::kLiteTopic) {
     system.set_lite(as_utf8(value));
   } else if (name == property::kPriority) {
-    system.set_priority(number_in<std::int32_t>(value));
+    system.set_priority(leading_number<std::int32_t>(value));
   } else if (name == property::kTimerDeliverMs ||
              (name == property::kTimerOutMs && !system.has_due())) {
-    set(*system.mutable_due(), number_in<std::int64_t>(value));
+    set(*system.mutable_due(), leading_number<std::int64_t>(value));
   } else if (name == property::kCheckImmunityTime) {
-    set(*system.mutable_first_check(), std::int64_t{number_in<std::int32_t>(value)} * 1000);
+    set(*system.mutable_first_check(), std::int64_t{leading_number<std::int32_t>(value)} * 1000);
   } else if (name == property::kTranMsg && is_true(value)) {
     system.set_type(wire::TRANSACTION);
   }

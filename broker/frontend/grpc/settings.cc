@@ -2,8 +2,8 @@
 #include "broker/frontend/grpc/settings.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/decimal.h"
 #include "broker/messaging/pop/retry_policy.h"
 #include "broker/messaging/queue/lite_rules.h"
 #include "protocol/lite.h"
@@ -61,9 +61,7 @@ void complete_for_consumer(wire::Settings& settings,
   consuming.set_batch_size(one_by_one ? 1 : kBatchSizeMax);
   set(*consuming.mutable_poll(), kPollMaxMs);
   const std::string_view quota = attribute(group.attributes, "lite.sub.client.quota");
-  std::int32_t lites_max = kUsualLitesMax;
-  std::from_chars(quota.data(), quota.data() + quota.size(), lites_max);
-  consuming.set_lites_max(lites_max);
+  consuming.set_lites_max(leading_number<std::int32_t>(quota, kUsualLitesMax));
   consuming.set_lite_bytes_max(protocol::kLiteNameBytesMax);
 }
 

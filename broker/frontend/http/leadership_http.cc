@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/frontend/http/leadership_http.h"
 
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
+#include "base/decimal.h"
 #include "broker/frontend/http/answers.h"
 
 namespace gantry::broker {
@@ -15,10 +15,8 @@ constexpr int kWaitMillisMax = 10'000;
 constexpr std::chrono::milliseconds kLoopTimeout{1000};
 
 std::optional<int> parse_wait(const std::string& text) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool good = error == std::errc() && end == text.data() + text.size();
-  return good && value >= 0 && value <= kWaitMillisMax ? std::optional(value) : std::nullopt;
+  const auto value = parse_integer<int>(text);
+  return value >= 0 && value <= kWaitMillisMax ? value : std::nullopt;
 }
 
 }  // namespace

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
+#include "base/decimal.h"
 #include "broker/frontend/auth/access_control.h"
 #include "net/closed_connection.h"
 
@@ -25,10 +25,7 @@ constexpr std::int64_t kWaitMaxUs = 2'500'000;
 constexpr std::chrono::milliseconds kWaitingSweepPeriod{100};
 
 std::int64_t hops_of(const protocol::Command& request) {
-  const auto text = request.find(kForwardHops);
-  std::int64_t hops = 0;
-  if (text) std::from_chars(text->data(), text->data() + text->size(), hops);
-  return hops;
+  return leading_number<std::int64_t>(request.find(kForwardHops).value_or(""));
 }
 
 // Returns true for reads of data that all members of the broker set share. Requests about one
@@ -71,8 +68,7 @@ std::chrono::milliseconds poll_time_of(const protocol::Command& request) {
   constexpr std::int64_t kPollMaxMs = 60'000;
   const std::string_view text =
       request.find("suspendTimeoutMillis").value_or(request.find("pollTime").value_or(""));
-  std::int64_t ms = 0;
-  std::from_chars(text.data(), text.data() + text.size(), ms);
+  const auto ms = leading_number<std::int64_t>(text);
   return std::chrono::milliseconds(std::clamp<std::int64_t>(ms, 0, kPollMaxMs));
 }
 

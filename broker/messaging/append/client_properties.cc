@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/messaging/append/client_properties.h"
 
-#include <charconv>
-
 #include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/decimal.h"
@@ -24,11 +22,8 @@ struct Seen {
 };
 
 std::optional<std::int32_t> priority_of(std::string_view text) {
-  std::int32_t priority = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, priority);
-  if (error != std::errc() || rest != end || priority < 0) return std::nullopt;
-  return priority;
+  const auto priority = parse_integer<std::int32_t>(text);
+  return priority >= 0 ? priority : std::nullopt;
 }
 
 void note(Seen& seen, std::string_view name, std::string_view value, std::size_t value_at) {
@@ -41,9 +36,8 @@ void note(Seen& seen, std::string_view name, std::string_view value, std::size_t
       }
       break;
     case 5:
-      if (same_text(name, property::kDelay)) {
-        std::from_chars(value.data(), value.data() + value.size(), seen.result.delay_level);
-      }
+      if (same_text(name, property::kDelay))
+        seen.result.delay_level = leading_number(value, seen.result.delay_level);
       break;
     case 6:
       if (same_text(name, property::kProducerGroup)) seen.result.producer_group = value;

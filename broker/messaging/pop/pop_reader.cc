@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <ranges>
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/decimal.h"
 #include "base/rare_branch.h"
 #include "base/saturating.h"
 #include "broker/common/memory_budgets.h"
@@ -163,11 +163,7 @@ std::uint32_t PopReader::priority_percent(const PopRequest& request,
   const auto* group = context_.storage.proposals().find_group(request.group);
   if (group == nullptr) return percent;
   const auto share = group->attributes.find("priority.factor");
-  if (share != group->attributes.end()) {
-    const std::string& text = share->second;
-    std::from_chars(text.data(), text.data() + text.size(), percent);
-  }
-  return percent;
+  return share == group->attributes.end() ? percent : leading_number(share->second, percent);
 }
 
 void PopReader::put_back(const PopRequest& request, const PopBatch& batch) {

@@ -2,13 +2,13 @@
 // Reads the topic and group attributes that configure lite topics.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
 
 #include "base/ascii.h"
+#include "base/decimal.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/topic_config.h"
 
@@ -41,10 +41,7 @@ inline bool resets_when_left(const protocol::SubscriptionGroupConfig& group) {
 }
 // The idle time after which the topic's lite topics expire; -1 means never.
 inline std::int64_t lite_expiration_minutes(const protocol::TopicConfig& topic) {
-  const std::string_view text = attribute(topic.attributes, "lite.topic.expiration");
-  std::int64_t minutes = -1;
-  std::from_chars(text.data(), text.data() + text.size(), minutes);
-  return minutes;
+  return leading_number<std::int64_t>(attribute(topic.attributes, "lite.topic.expiration"), -1);
 }
 
 }  // namespace gantry::broker

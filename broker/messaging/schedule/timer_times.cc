@@ -4,11 +4,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <optional>
 #include <string_view>
 
+#include "base/decimal.h"
 #include "protocol/properties.h"
 
 namespace gantry::broker {
@@ -23,9 +23,7 @@ constexpr std::int64_t kSameTimeMs = 10;
 // Clamps the result, so that later arithmetic cannot overflow.
 std::optional<std::int64_t> parse_ms(std::string_view text, std::int64_t unit_ms) {
   std::int64_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, value);
-  if (error != std::errc() || rest != end) return std::nullopt;
+  if (!read_decimal(text, value)) return std::nullopt;
   constexpr std::int64_t kFar = std::numeric_limits<std::int64_t>::max() / 4;
   return std::clamp(value, -kFar / unit_ms, kFar / unit_ms) * unit_ms;
 }

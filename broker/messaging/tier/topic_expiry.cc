@@ -2,8 +2,8 @@
 #include "broker/messaging/tier/topic_expiry.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/decimal.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "broker/messaging/queue/site_settings.h"
 #include "broker/messaging/queue/stored_record.h"
@@ -24,9 +24,8 @@ std::int64_t reserve_time_hours(const protocol::TopicConfig& topic) {
   if (found == topic.attributes.end()) return -1;
   std::string_view text = found->second;
   if (text.starts_with('+')) text.remove_prefix(1);
-  std::int64_t hours = INT64_MAX;  // An unparsable value keeps the messages for ever.
-  std::from_chars(text.data(), text.data() + text.size(), hours);
-  return hours;
+  // An unparsable value keeps the messages for ever.
+  return leading_number<std::int64_t>(text, INT64_MAX);
 }
 
 // After a restore, expiry pauses for the duration of the setting tierDeleteAfter, so that an
