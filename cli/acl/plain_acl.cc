@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "access/policy.h"
+#include "base/ascii.h"
 #include "cli/acl/plain_acl_file.h"
 #include "protocol/group_topics.h"
 
@@ -23,14 +24,6 @@ constexpr access::Actions kConsume = access::kSub | access::kGet;
 constexpr access::Actions kUse = access::kPub | kConsume;
 // Without Update, which would allow committing offsets.
 constexpr access::Actions kManage = access::kCreate | access::kDelete | access::kList;
-
-// As Java's String.trim().
-std::string_view java_trim(std::string_view text) {
-  const auto is_blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
-  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
-  return text;
-}
 
 access::Actions actions_of(std::string_view permission, int line, Warnings& warnings) {
   permission = java_trim(permission);

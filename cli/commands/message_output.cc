@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "base/base64.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
@@ -59,7 +60,7 @@ nlohmann::ordered_json message_json(const client::Message& message, std::size_t 
   if (is_utf8(message.body)) {
     json["body"] = start_of_text(message.body, body_bytes_max);
   } else {
-    json["bodyBase64"] = base64(std::string_view(message.body).substr(0, body_bytes_max));
+    json["bodyBase64"] = to_base64(std::string_view(message.body).substr(0, body_bytes_max));
   }
   return json;
 }

@@ -7,10 +7,10 @@
 #include <concepts>
 #include <utility>
 
+#include "base/base64.h"
 #include "cli/common/json_output.h"
 #include "cli/common/text.h"
 #include "json/parse.h"
-#include "protocol/base64.h"
 
 namespace gantry::cli {
 namespace {
@@ -24,7 +24,7 @@ std::vector<std::string*> property_texts(client::OutgoingMessage& message) {
 }
 
 bool decode_in_place(std::string* text) {
-  auto bytes = protocol::from_base64(*text);
+  auto bytes = from_base64(*text);
   if (!bytes) return false;
   *text = *std::move(bytes);
   return true;
@@ -93,7 +93,7 @@ std::string to_message_line(client::OutgoingMessage message) {
   const auto texts = property_texts(message);
   if (!std::ranges::all_of(texts, [](const std::string* text) { return is_utf8(*text); })) {
     line["textsBase64"] = true;
-    for (std::string* const text : texts) *text = base64(*text);
+    for (std::string* const text : texts) *text = to_base64(*text);
   }
   if (!message.id.empty()) line["id"] = message.id;
   if (!message.tag.empty()) line["tag"] = message.tag;
@@ -106,7 +106,7 @@ std::string to_message_line(client::OutgoingMessage message) {
   if (is_utf8(message.body)) {
     line["body"] = std::move(message.body);
   } else {
-    line["bodyBase64"] = base64(message.body);
+    line["bodyBase64"] = to_base64(message.body);
   }
   return to_line(line);
 }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 
+#include "base/ascii.h"
 #include "base/decimal.h"
 #include "base/unsafe_text.h"
 #include "protocol/topic_config.h"
@@ -26,12 +27,6 @@ std::string lower(std::string_view text) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
   return out;
-}
-
-std::string_view trim(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
 }
 
 struct Unit {
@@ -164,24 +159,6 @@ bool is_utf8(std::string_view bytes) {
     p += size;
   }
   return true;
-}
-
-std::string base64(std::string_view bytes) {
-  static constexpr std::string_view kAlphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  out.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    const std::size_t here = std::min<std::size_t>(3, bytes.size() - i);
-    unsigned group = 0;
-    for (std::size_t k = 0; k < 3; ++k) {
-      group = group << 8U | (k < here ? static_cast<unsigned char>(bytes[i + k]) : 0U);
-    }
-    for (std::size_t k = 0; k < 4; ++k) {
-      out += k <= here ? kAlphabet[group >> (18 - 6 * k) & 63U] : '=';
-    }
-  }
-  return out;
 }
 
 std::string format_bytes(double bytes) {

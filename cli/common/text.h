@@ -18,7 +18,6 @@ std::string printable(std::string_view text);
 // Characters, not bytes.
 std::size_t display_width(std::string_view utf8);
 bool is_utf8(std::string_view bytes);
-std::string base64(std::string_view bytes);
 
 // "1.5 MiB"
 std::string format_bytes(double bytes);

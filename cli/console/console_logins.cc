@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "protocol/base64.h"
+#include "base/base64.h"
 
 namespace gantry::cli {
 namespace {
@@ -18,7 +18,7 @@ std::unexpected<Failure> not_logged_in(std::string why) {
 std::optional<access::Credentials> user_in(std::string_view authorization) {
   constexpr std::string_view kScheme = "Basic ";
   if (!authorization.starts_with(kScheme)) return std::nullopt;
-  const auto pair = protocol::from_base64(authorization.substr(kScheme.size()));
+  const auto pair = from_base64(authorization.substr(kScheme.size()));
   const std::size_t colon = pair ? pair->find(':') : std::string::npos;
   if (colon == 0 || colon == std::string::npos) return std::nullopt;
   return access::Credentials{pair->substr(0, colon), pair->substr(colon + 1)};

@@ -15,8 +15,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/base64.h"
 #include "base/decimal.h"
-#include "protocol/base64.h"
 
 namespace gantry::access {
 namespace {
@@ -90,9 +90,7 @@ Digest signature(Fields fields, std::string_view body, std::int32_t version,
 }
 
 std::string text_of(const Digest& digest) {
-  std::array<unsigned char, 4 * ((sizeof(Digest) + 2) / 3) + 1> text{};
-  const int size = EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(digest.size()));
-  return {text.begin(), text.begin() + size};
+  return to_base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
 }
 
 }  // namespace
@@ -121,7 +119,7 @@ std::function<void(protocol::Command&)> signer(LiveCredentials credentials) {
 }
 
 bool is_signed_with(const protocol::CommandView& request, std::string_view password) {
-  const auto given = protocol::from_base64(request.ext.get(kSignature));
+  const auto given = from_base64(request.ext.get(kSignature));
   if (!given || given->size() != sizeof(Digest)) return false;
   const auto covers = [&](Fields fields) {
     const Digest expected = signature(fields, request.body, request.version, password);

@@ -1,1 +1,1 @@
-gantry_library(NAME base SRCS clock.cc crc32.cc recycling.cc text_file.cc LINK ${GANTRY_ISAL} fmt::fmt)
+gantry_library(NAME base SRCS base64.cc clock.cc crc32.cc recycling.cc text_file.cc LINK ${GANTRY_ISAL} fmt::fmt)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Words that are compared without regard to case, and the one parser for booleans.
+// ASCII text: trimming, comparison without regard to case, and the one parser for booleans.
 #pragma once
 
 #include <algorithm>
@@ -7,6 +7,19 @@
 #include <string_view>
 
 namespace gantry {
+
+constexpr std::string_view trim(std::string_view text, std::string_view blanks = " \t\r\n") {
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
+}
+
+// Like Java's String.trim(), which also removes control characters.
+constexpr std::string_view java_trim(std::string_view text) {
+  const auto is_blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
+  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
+  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
+  return text;
+}
 
 constexpr char to_lower_ascii(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;

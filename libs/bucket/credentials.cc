@@ -8,6 +8,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "base/ascii.h"
 #include "bucket/s3_hosts.h"
 #include "bucket/s3_replies.h"
 #include "bucket/s3_text.h"
@@ -121,12 +122,9 @@ bool is_safe_for_token(std::string_view url) {
 }  // namespace
 
 std::string first_variable(const Variables& variables, std::initializer_list<const char*> names) {
-  constexpr const char* kBlanks = " \t\r\n";
   for (const char* const name : names) {
     const std::string value = variables ? variables(name).value_or("") : "";
-    const std::size_t begin = value.find_first_not_of(kBlanks);
-    if (begin == std::string::npos) continue;
-    return value.substr(begin, value.find_last_not_of(kBlanks) + 1 - begin);
+    if (const std::string_view text = trim(value); !text.empty()) return std::string(text);
   }
   return {};
 }

@@ -9,6 +9,7 @@
 #include <array>
 #include <cctype>
 
+#include "base/base64.h"
 #include "base/bytes.h"
 #include "base/crc32.h"
 #include "base/decimal.h"
@@ -25,12 +26,6 @@ std::string digest_of(const EVP_MD* kind, std::string_view bytes) {
   unsigned size = 0;
   EVP_Digest(bytes.data(), bytes.size(), digest.data(), &size, kind, nullptr);
   return {digest.data(), digest.data() + size};
-}
-
-std::string digest_base64(std::string_view digest) {
-  std::array<unsigned char, 2 * EVP_MAX_MD_SIZE> text{};
-  const int size = EVP_EncodeBlock(text.data(), bytes_of(digest), static_cast<int>(digest.size()));
-  return {text.data(), text.data() + size};
 }
 
 // What `&name;` stands for, in UTF-8. Empty: it is no entity.
@@ -122,11 +117,9 @@ std::string hmac_sha256(std::string_view key, std::string_view bytes) {
 std::string crc32_base64(std::string_view bytes) {
   std::string digest(sizeof(std::uint32_t), '\0');
   store_be<std::uint32_t>(digest.data(), crc32(bytes));
-  return digest_base64(digest);
+  return to_base64(digest);
 }
 
-std::string md5_base64(std::string_view bytes) {
-  return digest_base64(digest_of(EVP_md5(), bytes));
-}
+std::string md5_base64(std::string_view bytes) { return to_base64(digest_of(EVP_md5(), bytes)); }
 
 }  // namespace gantry::bucket

@@ -18,12 +18,6 @@ namespace {
 
 constexpr std::string_view kBlank = " \t\r\n\f";
 
-std::string_view trim(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
-}
-
 struct Suffix {
   std::string_view text;
   std::int64_t factor;
@@ -73,7 +67,7 @@ std::optional<std::int64_t> parse_scaled(std::string_view text, std::span<const 
   const auto number = parse_whole<std::int64_t>(text.substr(0, digits_end));
   if (!number) return std::nullopt;
   const std::string_view suffix =
-      digits_end == std::string_view::npos ? "" : trim(text.substr(digits_end));
+      digits_end == std::string_view::npos ? "" : trim(text.substr(digits_end), kBlank);
   for (const Suffix& known : suffixes) {
     std::int64_t value = 0;
     if (!equal_ignoring_case(known.text, suffix)) continue;
@@ -188,7 +182,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 Result<OptionValue> parse_option(const OptionSpec& spec, std::string_view raw) {
-  const std::string_view text = trim(raw);
+  const std::string_view text = trim(raw, kBlank);
   const auto refuse = [&] {
     return make_error(ErrorCode::kInvalidArgument, "expected " + expected_text(spec));
   };
@@ -270,7 +264,7 @@ std::vector<std::string> split_list(std::string_view text, char separator) {
   std::vector<std::string> items;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(separator), text.size());
-    const std::string_view item = trim(text.substr(0, end));
+    const std::string_view item = trim(text.substr(0, end), kBlank);
     if (!item.empty()) items.emplace_back(item);
     text.remove_prefix(std::min(end + 1, text.size()));
   }

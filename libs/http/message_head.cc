@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/decimal.h"
 
 namespace gantry::http {
@@ -58,12 +59,6 @@ std::string_view take_until(std::string_view& text, char delimiter) {
   return part;
 }
 
-std::string_view strip_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
-
 // A '%' without two hexadecimal digits stands for itself: people type topics such as %RETRY%group.
 std::string percent_decode(std::string_view text, bool plus_is_space) {
   std::string decoded;
@@ -93,9 +88,9 @@ void parse_target(std::string_view target, httplib::Request& request) {
 
 bool parse_request_line(std::string_view line, httplib::Request& request) {
   const std::string_view method = take_until(line, ' ');
-  line = strip_blanks(line);
+  line = trim(line);
   const std::string_view target = take_until(line, ' ');
-  const std::string_view version = strip_blanks(line);
+  const std::string_view version = trim(line);
   if (std::ranges::find(kMethods, method) == kMethods.end()) return false;
   if (version != "HTTP/1.1" && version != "HTTP/1.0") return false;
   request.method = method;
@@ -111,7 +106,7 @@ bool parse_request_head(std::string_view head, httplib::Request& request) {
     std::string_view line = take_until(head, '\n');
     if (line.size() >= kHeaderLineMax) return false;
     const std::string_view name = take_until(line, ':');
-    const std::string_view value = strip_blanks(line);
+    const std::string_view value = trim(line);
     if (!value.empty()) request.set_header(std::string(name), std::string(value));
   }
   return true;

@@ -8,6 +8,8 @@
 #include <limits>
 #include <optional>
 
+#include "base/ascii.h"
+
 namespace gantry::http {
 namespace {
 
@@ -17,12 +19,6 @@ constexpr std::size_t kChunkLineMax = 256;
 
 bool same_word(std::string_view a, std::string_view b) {
   return a.size() == b.size() && ::strncasecmp(a.data(), b.data(), a.size()) == 0;
-}
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
 }
 
 // A whole number in `base`; one that does not fit is the largest there is.
@@ -69,7 +65,7 @@ RequestReader::Progress RequestReader::read_lines(std::string_view head) {
     const std::string_view line = head.substr(0, head.find('\n') + 1);
     head.remove_prefix(line.size());
     const std::string_view name = line.substr(0, line.find(':'));
-    const std::string_view value = trimmed(line.substr(std::min(name.size() + 1, line.size())));
+    const std::string_view value = trim(line.substr(std::min(name.size() + 1, line.size())));
     if (same_word(name, "Content-Length")) {
       const auto size = number(value, 10);
       if (!size) return refuse(400, "Content-Length is not a number");

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kube/secrets.h"
 
-#include <openssl/evp.h>
-
 #include <nlohmann/json.hpp>
 
+#include "base/base64.h"
 #include "json/parse.h"
 #include "kube/objects.h"
 
@@ -12,28 +11,13 @@ namespace gantry::kube {
 namespace {
 
 std::optional<std::string> decoded(const nlohmann::json& value) {
-  if (!value.is_string()) return std::nullopt;
-  const auto& text = value.get_ref<const std::string&>();
-  std::string bytes(text.size(), '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()),
-                                   static_cast<int>(text.size()));
-  const int padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  if (size < padding) return std::nullopt;
-  bytes.resize(static_cast<std::size_t>(size - padding));
-  return bytes;
+  return value.is_string() ? from_base64(value.get_ref<const std::string&>()) : std::nullopt;
 }
 
 // JSON cannot hold other bytes than UTF-8.
 nlohmann::json encoded(const std::map<std::string, std::string>& values) {
   nlohmann::json data = nlohmann::json::object();
-  for (const auto& [key, bytes] : values) {
-    std::string text((bytes.size() + 2) / 3 * 4, '\0');
-    EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                    reinterpret_cast<const unsigned char*>(bytes.data()),
-                    static_cast<int>(bytes.size()));
-    data[key] = text;
-  }
+  for (const auto& [key, bytes] : values) data[key] = to_base64(bytes);
   return data;
 }
 

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <memory>
 
+#include "base/ascii.h"
 #include "base/decimal.h"
 
 namespace gantry::kube {
@@ -46,10 +47,8 @@ Result<std::string> read_small_file(const std::string& path) {
   if (std::ferror(file.get()) != 0) {
     return make_error(ErrorCode::kIo, path + ": cannot be read");
   }
-  constexpr const char* kBlanks = " \t\r\n";
-  const std::size_t begin = text.find_first_not_of(kBlanks);
-  if (begin == std::string::npos) return make_error(ErrorCode::kCorrupt, path + ": is empty");
-  return text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin);
+  if (trim(text).empty()) return make_error(ErrorCode::kCorrupt, path + ": is empty");
+  return std::string(trim(text));
 }
 
 Result<ServiceAccount> find_service_account(const std::string& directory,

@@ -12,6 +12,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/text_file.h"
 #include "config/source.h"
 
@@ -23,10 +24,7 @@ std::string environment_value(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-std::string without_blanks(std::string text) {
-  text.erase(text.find_last_not_of(" \t") + 1);
-  return text.erase(0, text.find_first_not_of(" \t"));
-}
+std::string without_blanks(std::string_view text) { return std::string(trim(text, " \t")); }
 
 Result<std::string> read_decoded(const std::string& path) {
   std::ifstream file(path);

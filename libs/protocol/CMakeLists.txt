@@ -2,7 +2,7 @@
 find_library(GANTRY_LZ4 lz4 REQUIRED)
 find_library(GANTRY_ZSTD zstd REQUIRED)
 gantry_library(NAME protocol
-  SRCS access_bodies.cc base64.cc batch.cc body_codec.cc broker_stats_data.cc client_connection.cc cluster_info.cc codes.cc
+  SRCS access_bodies.cc batch.cc body_codec.cc broker_stats_data.cc client_connection.cc cluster_info.cc codes.cc
        command.cc command_writer.cc compression.cc consume_stats.cc consume_time_span.cc consumer_enums.cc
        consumer_list.cc consumer_running_info.cc data_version.cc deletion_lists.cc group_bodies.cc ha_runtime_info.cc heartbeat.cc version.cc
        json_escape.cc json_header.cc json_lenient.cc json_number.cc json_writer.cc kv_table.cc

@@ -7,8 +7,8 @@
 #include <bit>
 #include <charconv>
 
+#include "base/base64.h"
 #include "base/decimal.h"
-#include "protocol/base64.h"
 #include "protocol/body_fields.h"
 
 namespace gantry::protocol {

@@ -5,8 +5,8 @@
 
 #include <array>
 
+#include "base/base64.h"
 #include "base/decimal.h"
-#include "protocol/base64.h"
 
 namespace gantry::protocol {
 namespace {
@@ -20,7 +20,7 @@ std::string encode_recall_handle(std::string_view topic, std::string_view broker
   fmt::memory_buffer text;
   fmt::format_to(fmt::appender(text), FMT_COMPILE("v1 {} {} {} {}"), topic, broker_name, deliver_ms,
                  unique_key);
-  return to_base64({text.data(), text.size()});
+  return to_base64_url({text.data(), text.size()});
 }
 
 Result<RecallHandle> decode_recall_handle(std::string_view text) {

@@ -3,18 +3,11 @@
 
 #include <algorithm>
 
+#include "base/ascii.h"
 #include "protocol/body_fields.h"
 
 namespace gantry::protocol {
 namespace {
-
-// Java's String.trim: everything up to the space goes.
-std::string_view trim(std::string_view text) {
-  const auto blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
-  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
-  return text;
-}
 
 template <class Take>
 void for_each_tag(std::string_view text, Take take) {
@@ -22,7 +15,7 @@ void for_each_tag(std::string_view text, Take take) {
   for (bool more = true; more;) {
     const std::size_t at = text.find(kSeparator);
     more = at != std::string_view::npos;
-    const std::string_view tag = trim(text.substr(0, at));
+    const std::string_view tag = java_trim(text.substr(0, at));
     if (!tag.empty()) take(tag);
     if (more) text.remove_prefix(at + kSeparator.size());
   }

@@ -7,10 +7,10 @@
 #include <sstream>
 #include <utility>
 
+#include "base/base64.h"
 #include "json/fields.h"
 #include "operator/clusters/installer.h"
 #include "operator/clusters/subprocess.h"
-#include "protocol/base64.h"
 
 namespace gantry::ops {
 namespace {
@@ -59,7 +59,7 @@ Result<void> write_chart(const Json& chart, const std::string& directory) {
     for (const Json& file : array_at(chart, list)) {
       const std::filesystem::path name =
           std::filesystem::path(text_at(file, "/name")).lexically_normal();
-      const auto content = protocol::from_base64(text_at(file, "/data"));
+      const auto content = from_base64(text_at(file, "/data"));
       if (!content || name.empty() || name.is_absolute() || *name.begin() == "..")
         return make_error(ErrorCode::kCorrupt,
                           "the release's chart has an invalid file: " + name.string());
@@ -69,7 +69,7 @@ Result<void> write_chart(const Json& chart, const std::string& directory) {
   // JSON is YAML.
   GANTRY_TRY(write_file(root / "Chart.yaml", value_at(chart, "/metadata").dump()));
   GANTRY_TRY(write_file(root / "values.yaml", value_at(chart, "/values").dump()));
-  const std::string schema = protocol::from_base64(text_at(chart, "/schema")).value_or("");
+  const std::string schema = from_base64(text_at(chart, "/schema")).value_or("");
   return schema.empty() ? Result<void>() : write_file(root / "values.schema.json", schema);
 }
 

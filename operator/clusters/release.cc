@@ -9,10 +9,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/base64.h"
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/pods.h"
-#include "protocol/base64.h"
 
 namespace gantry::ops {
 namespace {
@@ -42,14 +42,6 @@ std::optional<std::string> gunzip(std::string packed) {
   return state == Z_STREAM_END ? std::optional(std::move(text)) : std::nullopt;
 }
 
-std::string padded_base64(std::string_view bytes) {
-  std::string text = protocol::to_base64(bytes);
-  std::ranges::replace(text, '-', '+');
-  std::ranges::replace(text, '_', '/');
-  text.resize((text.size() + 3) / 4 * 4, '=');
-  return text;
-}
-
 std::string gzip(std::string text) {
   z_stream stream{};
   deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kGzipWindow, MAX_MEM_LEVEL,
@@ -67,8 +59,8 @@ std::string gzip(std::string text) {
 
 // Kubernetes encodes the value, and Helm has done so before.
 std::optional<std::string> unpack_release(const kube::Object& secret) {
-  const auto encoded = protocol::from_base64(text_at(parse_json(secret.json), "/data/release"));
-  const auto packed = encoded ? protocol::from_base64(*encoded) : std::nullopt;
+  const auto encoded = from_base64(text_at(parse_json(secret.json), "/data/release"));
+  const auto packed = encoded ? from_base64(*encoded) : std::nullopt;
   return packed ? gunzip(*packed) : std::nullopt;
 }
 
@@ -259,7 +251,7 @@ Result<void> ReleaseReader::mark_failed(const Release& revision, const std::stop
   release["info"]["description"] = "Interrupted";
   const Json patch{
       {"metadata", {{"resourceVersion", secret->version}, {"labels", {{"status", "failed"}}}}},
-      {"data", {{"release", padded_base64(padded_base64(gzip(release.dump())))}}}};
+      {"data", {{"release", to_base64(to_base64(gzip(release.dump())))}}}};
   secret = secrets_.merge(revision.secret, patch.dump(), stop);
   if (!secret) return make_error(ErrorCode::kUnavailable, secret.error().describe());
   return {};

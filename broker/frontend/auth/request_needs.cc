@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "broker/frontend/auth/request_needs.h"
 
+#include "base/ascii.h"
 #include "protocol/deletion_lists.h"
 #include "protocol/group_bodies.h"
 #include "protocol/heartbeat.h"
@@ -50,10 +51,8 @@ std::vector<std::string_view> names_in(std::string_view text, char separator) {
   std::vector<std::string_view> names;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(separator), text.size());
-    constexpr std::string_view kBlanks = " \t\n\v\f\r";
-    std::string_view name = text.substr(0, end);
-    name = name.substr(0, name.find_last_not_of(kBlanks) + 1);
-    if (!name.empty()) names.push_back(name.substr(name.find_first_not_of(kBlanks)));
+    const std::string_view name = trim(text.substr(0, end), " \t\n\v\f\r");
+    if (!name.empty()) names.push_back(name);
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return names;

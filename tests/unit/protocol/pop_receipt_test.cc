@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/base64.h"
+#include "base/base64.h"
 
 namespace gantry::protocol {
 namespace {
@@ -33,15 +33,15 @@ TEST(PopReceipt, AnythingElseIsRefused) {
 TEST(BatchAck, BitsAreOffsets) {
   BatchAck ack;
   ack.start_offset = 100;
-  ack.bits = to_base64(std::string("\x05\x80", 2));
+  ack.bits = to_base64_url(std::string("\x05\x80", 2));
   EXPECT_THAT(*ack.offsets(), ElementsAre(100, 102, 115));
   ack.bits = "BYA=";  // the same, as Java writes it
   EXPECT_THAT(*ack.offsets(), ElementsAre(100, 102, 115));
   ack.bits = "no base64";
   EXPECT_FALSE(ack.offsets());
-  ack.bits = to_base64(std::string(BatchAck::kMessagesMax / 8, '\xff'));
+  ack.bits = to_base64_url(std::string(BatchAck::kMessagesMax / 8, '\xff'));
   EXPECT_EQ(ack.offsets()->size(), BatchAck::kMessagesMax);
-  ack.bits = to_base64(std::string(BatchAck::kMessagesMax / 8 + 1, '\xff'));
+  ack.bits = to_base64_url(std::string(BatchAck::kMessagesMax / 8 + 1, '\xff'));
   EXPECT_FALSE(ack.offsets());
 }
 
@@ -49,7 +49,7 @@ TEST(Base64, ReadsBothAlphabets) {
   std::string bytes;
   for (int i = 0; i < 256; ++i) bytes += static_cast<char>(i);
   for (std::size_t size = 0; size < 6; ++size) {
-    EXPECT_EQ(from_base64(to_base64(bytes.substr(250 - size, size))),
+    EXPECT_EQ(from_base64(to_base64_url(bytes.substr(250 - size, size))),
               bytes.substr(250 - size, size));
   }
   EXPECT_EQ(from_base64("+/+/"), from_base64("-_-_"));
@@ -57,11 +57,11 @@ TEST(Base64, ReadsBothAlphabets) {
 }
 
 TEST(Base64, HasNoPadding) {
-  EXPECT_EQ(to_base64(""), "");
-  EXPECT_EQ(to_base64("f"), "Zg");
-  EXPECT_EQ(to_base64("fo"), "Zm8");
-  EXPECT_EQ(to_base64("foo"), "Zm9v");
-  EXPECT_EQ(to_base64("\xfb\xff\xbe\xff"), "-_--_w");
+  EXPECT_EQ(to_base64_url(""), "");
+  EXPECT_EQ(to_base64_url("f"), "Zg");
+  EXPECT_EQ(to_base64_url("fo"), "Zm8");
+  EXPECT_EQ(to_base64_url("foo"), "Zm9v");
+  EXPECT_EQ(to_base64_url("\xfb\xff\xbe\xff"), "-_--_w");
 }
 
 }  // namespace

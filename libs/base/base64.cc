@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "protocol/base64.h"
+#include "base/base64.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
-namespace gantry::protocol {
+namespace gantry {
 namespace {
 
 constexpr std::string_view kDigits =
@@ -19,7 +20,7 @@ std::size_t value_of(char digit) {
 
 }  // namespace
 
-std::string to_base64(std::string_view bytes) {
+std::string to_base64_url(std::string_view bytes) {
   const auto byte = [bytes](std::size_t at) -> std::uint32_t {
     return at < bytes.size() ? static_cast<unsigned char>(bytes[at]) : 0;
   };
@@ -33,6 +34,14 @@ std::string to_base64(std::string_view bytes) {
     *out++ = kDigits[bits & 63];
   }
   text.resize((bytes.size() * 8 + kBitsPerDigit - 1) / kBitsPerDigit);
+  return text;
+}
+
+std::string to_base64(std::string_view bytes) {
+  std::string text = to_base64_url(bytes);
+  std::ranges::replace(text, '-', '+');
+  std::ranges::replace(text, '_', '/');
+  text.resize((text.size() + 3) / 4 * 4, '=');
   return text;
 }
 
@@ -53,4 +62,4 @@ std::optional<std::string> from_base64(std::string_view text) {
   return bytes;
 }
 
-}  // namespace gantry::protocol
+}  // namespace gantry
