@@ -72,9 +72,7 @@ void BrokerApp::Impl::complete(const std::function<void(std::function<void()> do
 }
 
 Result<void> BrokerApp::Impl::start() {
-  auto security = Security::read(config_);
-  if (!security) return std::unexpected(std::move(security).error());
-  security_ = *std::move(security);
+  security_ = GANTRY_TRY(Security::read(config_));
   http_ = std::make_unique<BrokerHttp>(config_, shard_, phase_, security_);
   GANTRY_TRY(http_->listen());
   shard_.start();

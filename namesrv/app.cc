@@ -67,19 +67,17 @@ Result<Security> Security::read(const config::NamesrvConfig& config) {
        {std::pair("initAuthenticationUser", &config.init_authentication_user),
         std::pair("innerClientAuthenticationCredentials",
                   &config.inner_client_authentication_credentials)}) {
-    auto credentials = access::follow_credentials(key, *text);
-    if (!credentials) return std::unexpected(std::move(credentials).error());
-    if (config.authentication_enabled && !credentials->empty()) {
-      security.may_change.push_back(*std::move(credentials));
+    auto credentials = GANTRY_TRY(access::follow_credentials(key, *text));
+    if (config.authentication_enabled && !credentials.empty()) {
+      security.may_change.push_back(std::move(credentials));
     }
   }
   using config::TlsServerMode;
   if (config.tls_server_mode == TlsServerMode::kDisabled || config.tls_server_cert_path.empty()) {
     return security;
   }
-  auto context = tls::server_context({config.tls_server_cert_path, config.tls_server_key_path});
-  if (!context) return std::unexpected(std::move(context).error());
-  security.tls = *std::move(context);
+  security.tls =
+      GANTRY_TRY(tls::server_context({config.tls_server_cert_path, config.tls_server_key_path}));
   return security;
 }
 
@@ -205,9 +203,7 @@ class NamesrvApp::Impl {
 
 Result<void> NamesrvApp::Impl::start() {
   warn_of_ineffective(config_);
-  auto security = Security::read(config_);
-  if (!security) return std::unexpected(std::move(security).error());
-  security_ = *std::move(security);
+  security_ = GANTRY_TRY(Security::read(config_));
   auto kv = load_kv_namespaces(io::posix_file_system(), config_.kv_config_path);
   if (!kv) {
     return make_error(kv.error().code, "cannot load the KV table: " + kv.error().message);

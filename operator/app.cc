@@ -40,18 +40,15 @@ constexpr metrics::MetricSpec kGroupConsumers{"gantry_operator_group_consumers",
 
 // For remoting. It also decides whether this process asks the brokers over HTTP or HTTPS.
 Result<net::ClientSecurity> read_security(const config::OperatorConfig& config) {
-  auto credentials = access::follow_credentials("innerClientAuthenticationCredentials",
-                                                config.inner_client_authentication_credentials);
-  if (!credentials) return std::unexpected(std::move(credentials).error());
-  auto tokens = http::tokens_of_environment();
-  if (!tokens) return std::unexpected(std::move(tokens).error());
-  http::show_token(*std::move(tokens));
-  net::ClientSecurity security{.sign = access::signer(*std::move(credentials))};
+  auto credentials = GANTRY_TRY(access::follow_credentials(
+      "innerClientAuthenticationCredentials", config.inner_client_authentication_credentials));
+  auto tokens = GANTRY_TRY(http::tokens_of_environment());
+  http::show_token(std::move(tokens));
+  net::ClientSecurity security{.sign = access::signer(std::move(credentials))};
   if (config.tls_client_trust_cert_path.empty()) return security;
   const tls::Trust trust{config.tls_client_trust_cert_path, config.tls_client_server_name};
-  auto context = tls::client_context(trust);
-  if (!context) return std::unexpected(std::move(context).error());
-  security.layer = tls::client_layer(*std::move(context));
+  auto context = GANTRY_TRY(tls::client_context(trust));
+  security.layer = tls::client_layer(std::move(context));
   http::use_tls(trust);
   return security;
 }
@@ -86,23 +83,22 @@ class OperatorApp::Impl {
 };
 
 Result<void> OperatorApp::Impl::start() {
-  const auto account = kube::find_service_account(config_.service_account_path, environment_);
-  if (!account) return std::unexpected(account.error());
+  const auto account =
+      GANTRY_TRY(kube::find_service_account(config_.service_account_path, environment_));
   place_ = {.name_space = environment_("POD_NAMESPACE"), .pod = environment_("POD_NAME")};
-  if (place_.name_space.empty()) place_.name_space = account->name_space;
+  if (place_.name_space.empty()) place_.name_space = account.name_space;
   if (!kube::is_object_name(place_.name_space) || !kube::is_object_name(place_.pod)) {
     return make_error(ErrorCode::kInvalidArgument,
                       "environment variables POD_NAME \"" + place_.pod + "\" and POD_NAMESPACE \"" +
                           place_.name_space +
                           "\": expected the pod's name and namespace (downward API)");
   }
-  const auto security = read_security(config_);
-  if (!security) return std::unexpected(security.error());
+  const auto security = GANTRY_TRY(read_security(config_));
   registry_ = std::make_unique<metrics::Registry>(
       metrics::Labels{{"node_type", "operator"}, {"node_id", place_.pod}});
-  reconciler_ = std::make_unique<Reconciler>(config_, *account, place_, *security, *registry_);
+  reconciler_ = std::make_unique<Reconciler>(config_, account, place_, security, *registry_);
   lag_watch_ = std::make_unique<LagWatch>(
-      config_, place_.name_space, *security, [this] { return reconciler_->groups(); },
+      config_, place_.name_space, security, [this] { return reconciler_->groups(); },
       reconciler_->lags());
   lag_metrics_ = registry_->add_collector([this](metrics::Sink& sink) { count_lags(sink); });
   GANTRY_TRY(start_http());
@@ -131,10 +127,9 @@ Result<void> OperatorApp::Impl::start_http() {
   for (const http::Probe probe : {http::Probe::kLive, http::Probe::kReady, http::Probe::kStartup}) {
     health_.add(probe, "reconciler", check_progress);
   }
-  auto https =
-      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path});
-  if (!https) return std::unexpected(std::move(https).error());
-  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = *std::move(https)});
+  auto https = GANTRY_TRY(
+      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path}));
+  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = std::move(https)});
   health_.mount(*http_);
   http::mount_metrics(*http_, *registry_);
   http_->get("/v1/node", [this](const http::Request&) {

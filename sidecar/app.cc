@@ -95,11 +95,9 @@ Result<void> SidecarApp::Impl::start() {
   if (!broker) {
     return make_error(broker.error().code, "brokerHttpAddress: " + broker.error().message);
   }
-  const auto account = kube::find_service_account(config_.service_account_path, environment_);
-  if (!account) return std::unexpected(account.error());
-  auto pod = find_pod(environment_, *account);
-  if (!pod) return std::unexpected(pod.error());
-  pod_ = *std::move(pod);
+  const auto account =
+      GANTRY_TRY(kube::find_service_account(config_.service_account_path, environment_));
+  pod_ = GANTRY_TRY(find_pod(environment_, account));
   registry_ = std::make_unique<metrics::Registry>(
       metrics::Labels{{"node_type", "sidecar"}, {"node_id", pod_.name}});
   const kube::ApiClientOptions options{.user_agent = "gantry-sidecar/" GANTRY_VERSION};
@@ -108,11 +106,11 @@ Result<void> SidecarApp::Impl::start() {
   const EventOptions events{.delay = milliseconds(config_.event_delay_ms),
                             .interval = milliseconds(config_.event_interval_ms)};
   const auto uid = [this] { return own_uid(); };
-  auto refusals = std::make_unique<WaitingReport>(kube::ApiClient(*account, options), pod_reference,
+  auto refusals = std::make_unique<WaitingReport>(kube::ApiClient(account, options), pod_reference,
                                                   "LeaderLabelRefused", Cause::kChangePending, uid,
                                                   events, *registry_);
   labels_ = std::make_unique<LabelLoop>(
-      kube::ApiClient(*account, options), pod_.name_space,
+      kube::ApiClient(account, options), pod_.name_space,
       PodIdentity{.name = pod_.name, .uid = pod_.uid}, LeaderLabel(config_.leader_label),
       milliseconds(config_.pod_check_interval_ms), std::move(refusals), *registry_);
   watch_ = std::make_unique<LeaderWatch>(
@@ -122,17 +120,17 @@ Result<void> SidecarApp::Impl::start() {
       *registry_,
       [this](std::optional<bool> leads, std::int64_t term) { labels_->want(leads, term); });
   events_ =
-      std::make_unique<EventReporter>(kube::ApiClient(*account, options), BrokerClient(*broker),
+      std::make_unique<EventReporter>(kube::ApiClient(account, options), BrokerClient(*broker),
                                       pod_reference, uid, events, *registry_);
   if (config_.manage_members) {
     if (const auto place = kube::parse_pod_name(pod_.name)) {
-      set_ = std::make_unique<SetWatch>(*account, options, pod_reference, *place, *broker, uid,
+      set_ = std::make_unique<SetWatch>(account, options, pod_reference, *place, *broker, uid,
                                         events, *registry_);
     } else {
       kLog.warn("pod {} is not named like a StatefulSet pod: membership is not managed", pod_.name);
     }
   }
-  if (!config_.external_service.empty()) external_ = external_address_loop(*account, *broker);
+  if (!config_.external_service.empty()) external_ = external_address_loop(account, *broker);
   GANTRY_TRY(start_http());
   if (external_) external_->start();
   labels_->start();
@@ -190,10 +188,9 @@ Result<void> SidecarApp::Impl::start_http() {
   };
   health_.add(http::Probe::kReady, "sidecar", running);
   health_.add(http::Probe::kStartup, "sidecar", running);
-  auto https =
-      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path});
-  if (!https) return std::unexpected(std::move(https).error());
-  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = *std::move(https)});
+  auto https = GANTRY_TRY(
+      tls::optional_server_context({config_.tls_server_cert_path, config_.tls_server_key_path}));
+  http_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.tls = std::move(https)});
   health_.mount(*http_);
   http::mount_metrics(*http_, *registry_);
   http_->get("/v1/node", [this](const http::Request&) { return node(); });

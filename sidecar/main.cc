@@ -125,9 +125,8 @@ int run_hook(
 
 // The sidecar and its preStop hook read the same variables as `gantry`.
 gantry::Result<void> secure_requests_to_brokers() {
-  auto tokens = gantry::http::tokens_of_environment();
-  if (!tokens) return std::unexpected(std::move(tokens).error());
-  gantry::http::show_token(*std::move(tokens));
+  auto tokens = GANTRY_TRY(gantry::http::tokens_of_environment());
+  gantry::http::show_token(std::move(tokens));
   const auto variable = gantry::kube::process_environment();
   if (variable("GANTRY_TLS").empty()) return {};
   const auto trust = gantry::tls::Trust::of(variable("GANTRY_TLS"), variable("GANTRY_TLS_NAME"));

@@ -31,12 +31,11 @@ using protocol::AclRuleInfo;
 std::string subject_of(const std::string& user) { return "User:" + user; }
 
 Outcome list_rules(Context& context, const std::string& user) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters());
   Json list = Json::array();
   Table table({{"USER"}, {"DECISION"}, {"ACTIONS"}, {"RESOURCE"}, {"FROM"}, {"POLICY"}});
   std::set<std::vector<std::string>> shown;  // broker sets usually have the same
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     const auto acls = context.broker(node.address).rules();
     if (!acls) return fail(acls.error());
     for (const AclInfo& acl : *acls) {
@@ -142,9 +141,8 @@ Result<ImportedUsers> read_plain_acl(const std::string& file) {
   if (in.bad()) return make_error(ErrorCode::kIo, "it cannot be read");
   if (!in.eof()) return make_error(ErrorCode::kInvalidArgument, "it is larger than 16 MiB");
   yaml.resize(static_cast<std::size_t>(in.gcount()));
-  const auto text = decode_text(std::move(yaml));
-  if (!text) return std::unexpected(text.error());
-  return parse_plain_acl(*text);
+  const auto text = GANTRY_TRY(decode_text(std::move(yaml)));
+  return parse_plain_acl(text);
 }
 
 // `directory` is a store, or the authConfigPath of one.
@@ -157,12 +155,10 @@ Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
   if (!has("users")) {
     return make_error(ErrorCode::kNotFound, "expected a RocksDB in config/users or in users");
   }
-  const auto users = rocksdb_values(directory / "users");
-  if (!users) return std::unexpected(users.error());
-  const auto acls =
-      has("acls") ? rocksdb_values(directory / "acls") : Result<std::vector<std::string>>();
-  if (!acls) return std::unexpected(acls.error());
-  return parse_stored_acl(*users, *acls);
+  const auto users = GANTRY_TRY(rocksdb_values(directory / "users"));
+  const auto acls = GANTRY_TRY(has("acls") ? rocksdb_values(directory / "acls")
+                                           : Result<std::vector<std::string>>());
+  return parse_stored_acl(users, acls);
 }
 
 Outcome import_users(Context& context, const std::string& path, const BrokerFilter& to) {
@@ -184,17 +180,16 @@ Outcome import_users(Context& context, const std::string& path, const BrokerFilt
           fmt::format("{}: user {}: {}", path, account.user.username, rules.error().message));
     }
   }
-  const auto masters = context.masters(to);
-  if (!masters) return std::unexpected(masters.error());
-  if (is_store && masters->size() > 1) {
+  const auto masters = GANTRY_TRY(context.masters(to));
+  if (is_store && masters.size() > 1) {
     return bad_usage("a store holds one broker's users; specify that broker with --broker");
   }
   int made = 0;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     if (auto done = import_at(context, node, *acl, made); !done) return done;
   }
   for (const std::string& sentence : acl->left_out) context.warn(sentence);
-  context.env.out << fmt::format("{} users created on {} brokers.\n", made, masters->size());
+  context.env.out << fmt::format("{} users created on {} brokers.\n", made, masters.size());
   return {};
 }
 

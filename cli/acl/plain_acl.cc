@@ -147,28 +147,24 @@ Result<ImportedUsers::Account> account_of(const PlainAclAccount& plain, Warnings
                     "RocketMQ, these limit what it may send and consume, so it is not a super user",
                     plain.line, plain.access_key));
   }
-  auto policies = policies_of(plain, warnings);
-  if (!policies) return std::unexpected(std::move(policies).error());
-  account.acl.policies = *std::move(policies);
+  account.acl.policies = GANTRY_TRY(policies_of(plain, warnings));
   return account;
 }
 
 }  // namespace
 
 Result<ImportedUsers> parse_plain_acl(std::string_view yaml) {
-  const auto file = read_plain_acl_file(yaml);
-  if (!file) return std::unexpected(file.error());
+  const auto file = GANTRY_TRY(read_plain_acl_file(yaml));
   ImportedUsers acl;
-  if (file->has_white_list) {
+  if (file.has_white_list) {
     acl.left_out.emplace_back(
         "globalWhiteRemoteAddresses: clients at these addresses need a user, too");
   }
   std::set<std::string_view> seen;
-  for (const PlainAclAccount& plain : file->accounts) {
-    auto account = account_of(plain, acl.left_out);
-    if (!account) return std::unexpected(std::move(account).error());
+  for (const PlainAclAccount& plain : file.accounts) {
+    auto account = GANTRY_TRY(account_of(plain, acl.left_out));
     if (seen.insert(plain.access_key).second) {
-      acl.accounts.push_back(*std::move(account));
+      acl.accounts.push_back(std::move(account));
     } else {
       acl.left_out.push_back(
           fmt::format("line {}: {} has an earlier account, which takes precedence, as in RocketMQ",

@@ -161,11 +161,10 @@ Result<void> read_field(std::string_view key, const YamlField& field, PlainAclAc
 }
 
 Result<PlainAclAccount> read_account(const YAML::Node& node) {
-  const auto fields = fields_of(node);
-  if (!fields) return std::unexpected(fields.error());
+  const auto fields = GANTRY_TRY(fields_of(node));
   PlainAclAccount account;
   account.line = line_of(node);
-  for (const auto& [key, field] : *fields) GANTRY_TRY(read_field(key, field, account));
+  for (const auto& [key, field] : fields) GANTRY_TRY(read_field(key, field, account));
   if (account.access_key.empty() || account.secret_key.empty()) {
     return plain_acl_error(account.line, "an account lacks accessKey or secretKey");
   }
@@ -201,33 +200,31 @@ Result<PlainAclFile> read_plain_acl_file(std::string_view yaml) try {
   if (documents.empty()) return plain_acl_error(1, "expected a list named 'accounts'");
   if (documents.size() > 1)
     return plain_acl_error(line_of(documents[1]), "expected one YAML document");
-  const auto fields = fields_of(documents.front());
-  if (!fields) return std::unexpected(fields.error());
-  const auto accounts = fields->find("accounts");
-  if (accounts == fields->end() || accounts->second.key != "accounts" ||
+  const auto fields = GANTRY_TRY(fields_of(documents.front()));
+  const auto accounts = fields.find("accounts");
+  if (accounts == fields.end() || accounts->second.key != "accounts" ||
       !accounts->second.value.IsSequence()) {
-    return plain_acl_error(accounts == fields->end() ? 1 : accounts->second.line,
+    return plain_acl_error(accounts == fields.end() ? 1 : accounts->second.line,
                            "expected a list named 'accounts'");
   }
   for (const char* key : {"topicperms", "groupperms"}) {
-    if (const auto stray = fields->find(key); stray != fields->end()) {
+    if (const auto stray = fields.find(key); stray != fields.end()) {
       return plain_acl_error(stray->second.line,
                              fmt::format("{} belongs to no account; indent it", stray->second.key));
     }
   }
   PlainAclFile file;
-  const auto white_list = fields->find("globalwhiteremoteaddresses");
-  file.has_white_list = white_list != fields->end() && has_content(white_list->second.value);
+  const auto white_list = fields.find("globalwhiteremoteaddresses");
+  file.has_white_list = white_list != fields.end() && has_content(white_list->second.value);
   std::size_t entries = 0;
   for (const YAML::Node& node : accounts->second.value) {
-    auto account = read_account(node);
-    if (!account) return std::unexpected(std::move(account).error());
-    entries += 1 + account->topic_perms.size() + account->group_perms.size();
+    auto account = GANTRY_TRY(read_account(node));
+    entries += 1 + account.topic_perms.size() + account.group_perms.size();
     if (entries > kEntriesMax) {
-      return plain_acl_error(account->line,
+      return plain_acl_error(account.line,
                              fmt::format("the file has more than {} entries", kEntriesMax));
     }
-    file.accounts.push_back(*std::move(account));
+    file.accounts.push_back(std::move(account));
   }
   return file;
 } catch (const YAML::Exception& error) {

@@ -79,10 +79,9 @@ std::optional<std::string> value_in_line(std::string_view line) {
 }  // namespace
 
 Result<std::vector<std::string>> rocksdb_values(const std::string& directory) {
-  auto output = scan_with_ldb(directory);
-  if (!output) return std::unexpected(std::move(output).error());
+  auto output = GANTRY_TRY(scan_with_ldb(directory));
   std::vector<std::string> values;
-  std::istringstream lines(*output);
+  std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
     auto value = value_in_line(line);
     if (!value) {

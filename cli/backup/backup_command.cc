@@ -51,12 +51,11 @@ Result<std::string> choose_member(Context& context, const std::vector<BrokerNode
   if (!leader.master())
     return make_error(ErrorCode::kUnavailable, Cause::kNoLeader,
                       "it has no leader; use --from to back up one member's store");
-  const auto wanted = extent_of(leader);
-  if (!wanted) return std::unexpected(wanted.error());
+  const auto wanted = GANTRY_TRY(extent_of(leader));
   for (const BrokerNode& follower : std::span(members).subspan(1)) {
     for (int look = 0; look < kLooks; ++look) {
       const auto has = extent_of(follower);
-      if (has && has->end >= wanted->end) return follower.address;
+      if (has && has->end >= wanted.end) return follower.address;
       if (!has || !pause_of(context)(kLookPause)) break;
     }
   }
@@ -67,23 +66,21 @@ Result<backup::BackedUp> back_up_set(Context& context, const BackupOptions& opti
                                      const std::string& name, const std::string& set,
                                      const std::vector<BrokerNode>& members) {
   const backup::Series series = series_at(context, options.place);
-  const auto archive = series.archive(name, set);
-  if (!archive) return std::unexpected(archive.error());
-  const auto member = options.member.empty() ? choose_member(context, members) : options.member;
-  if (!member) return std::unexpected(member.error());
-  backup::Source source(context.connections(), *member, pause_of(context));
+  const auto archive = GANTRY_TRY(series.archive(name, set));
+  const auto member =
+      GANTRY_TRY(options.member.empty() ? choose_member(context, members) : options.member);
+  backup::Source source(context.connections(), member, pause_of(context));
   Progress progress(context.env);
-  const auto pool = series.pool(set);
-  if (!pool) return std::unexpected(pool.error());
-  const auto tier = context.broker(*member).tier_status().value_or(protocol::TierStatus());
+  const auto pool = GANTRY_TRY(series.pool(set));
+  const auto tier = context.broker(member).tier_status().value_or(protocol::TierStatus());
   backup::BackUpOptions wanted{set,
                                context.env.clock.wall_ms(),
                                options.accepts_damage,
                                {},
-                               options.is_local_only ? nullptr : pool->get(),
+                               options.is_local_only ? nullptr : pool.get(),
                                tier.place};
   wanted.on_progress = shown_by(progress, context, set);
-  auto done = backup::back_up(source, **archive, wanted);
+  auto done = backup::back_up(source, *archive, wanted);
   progress.clear();
   if (!done) return std::unexpected(done.error());
   for (const std::string& warning : done->warnings) context.warn(warning);
@@ -95,7 +92,7 @@ Result<backup::BackedUp> back_up_set(Context& context, const BackupOptions& opti
   const std::int64_t bytes = done->manifest.log_bytes();
   context.env.out << (context.options.json
                           ? to_line({{"broker", set},
-                                     {"from", *member},
+                                     {"from", member},
                                      {"bytes", bytes},
                                      {"copiedBytes", done->copied_bytes},
                                      {"segmentBytes", done->segment_bytes},
@@ -104,7 +101,7 @@ Result<backup::BackedUp> back_up_set(Context& context, const BackupOptions& opti
                                 "{}: the backup has {}, of which {} were copied now from {}.", set,
                                 bytes_text(bytes + done->segment_bytes),
                                 bytes_text(done->copied_bytes + done->copied_segment_bytes),
-                                *member))
+                                member))
                   << '\n';
   return done;
 }
@@ -214,9 +211,8 @@ Outcome run_backup(Context& context, const BackupOptions& options) {
     if (name.empty()) return bad_usage("--from needs --broker, the name of the member's set");
     sets[name];
   } else {
-    const auto nodes = context.brokers();
-    if (!nodes) return std::unexpected(nodes.error());
-    for (const BrokerNode& node : *nodes) {
+    const auto nodes = GANTRY_TRY(context.brokers());
+    for (const BrokerNode& node : nodes) {
       if ((cluster.empty() || node.cluster == cluster) && (name.empty() || node.name == name))
         sets[node.name].push_back(node);
     }

@@ -14,10 +14,9 @@ namespace {
 using PointsByLineage = std::map<std::string, std::vector<backup::RecoveryPoint>>;
 
 Result<PointsByLineage> list_all_points(backup::Archive& of_set) {
-  const auto objects = of_set.list("");
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects = GANTRY_TRY(of_set.list(""));
   PointsByLineage points;
-  for (const auto& [name, bytes] : *objects) {
+  for (const auto& [name, bytes] : objects) {
     const std::string lineage = name.substr(0, name.find('/'));
     const std::string folder = fmt::format("{}/{}/", lineage, backup::kRecoveryFolder);
     if (!name.starts_with(folder)) continue;
@@ -52,23 +51,23 @@ Result<ChosenPoint> find_recovery_point(Context& context, backup::Archive& of_se
                                                       owner.error().message));
   }
   const auto takeover = tier::Takeover::read(of_set, *owner);
-  const auto all = takeover ? list_all_points(of_set) : std::unexpected(takeover.error());
-  if (!all) return std::unexpected(all.error());
+  const auto all =
+      GANTRY_TRY(takeover ? list_all_points(of_set) : std::unexpected(takeover.error()));
   std::vector<std::string> owners = takeover->former;
   owners.push_back(*owner);
   const std::vector<std::string> searched = lineage.empty() ? owners : std::vector{lineage};
   std::int64_t oldest_ms = INT64_MAX;
   for (const std::string& each : searched | std::views::reverse) {
-    if (!all->contains(each)) continue;
+    if (!all.contains(each)) continue;
     const std::string folder = fmt::format("{}/{}/", each, backup::kRecoveryFolder);
-    if (const auto point = backup::newest_point(of_set, folder, all->at(each), until_ms)) {
-      warn_of_other_points(context, *all, searched, point->made_ms, until_ms);
+    if (const auto point = backup::newest_point(of_set, folder, all.at(each), until_ms)) {
+      warn_of_other_points(context, all, searched, point->made_ms, until_ms);
       return ChosenPoint{each, *point, owners};
     }
-    for (const backup::RecoveryPoint& point : all->at(each))
+    for (const backup::RecoveryPoint& point : all.at(each))
       oldest_ms = std::min(oldest_ms, point.made_ms);
   }
-  warn_of_other_points(context, *all, searched, 0, until_ms);
+  warn_of_other_points(context, all, searched, 0, until_ms);
   if (oldest_ms != INT64_MAX) {
     return make_error(ErrorCode::kNotFound,
                       "the oldest recovery point is from " + format_time(oldest_ms));

@@ -35,19 +35,18 @@ struct RestoreOptions {
 Result<std::string> place_to_restore(Context& context, const RestoreOptions& options) {
   if (options.name.empty()) return options.place;
   const backup::Series series = series_at(context, options.place);
-  const auto entry = series.find(
-      options.name, options.required.empty() ? std::vector{options.set} : options.required);
-  if (!entry) return std::unexpected(entry.error());
-  if (entry->completed_ms == 0)
-    context.warn(entry->damage.empty() ? "the backup " + entry->name + " is incomplete"
-                                       : printable(entry->damage));
-  if (!options.required.empty() && !std::ranges::is_permutation(entry->sets, options.required)) {
+  const auto entry = GANTRY_TRY(series.find(
+      options.name, options.required.empty() ? std::vector{options.set} : options.required));
+  if (entry.completed_ms == 0)
+    context.warn(entry.damage.empty() ? "the backup " + entry.name + " is incomplete"
+                                      : printable(entry.damage));
+  if (!options.required.empty() && !std::ranges::is_permutation(entry.sets, options.required)) {
     return make_error(
         ErrorCode::kInvalidArgument,
-        fmt::format("the backup {} has the broker sets {}, but the new cluster has {}", entry->name,
-                    fmt::join(entry->sets, ", "), fmt::join(options.required, ", ")));
+        fmt::format("the backup {} has the broker sets {}, but the new cluster has {}", entry.name,
+                    fmt::join(entry.sets, ", "), fmt::join(options.required, ", ")));
   }
-  return backup::place_below(options.place, entry->name);
+  return backup::place_below(options.place, entry.name);
 }
 
 void print_restored(Context& context, const RestoreOptions& options,
@@ -107,16 +106,14 @@ Result<void> restore_manifest(Context& context, const RestoreOptions& options,
 
 Result<void> restore_backup(Context& context, const RestoreOptions& options,
                             backup::Archive& archive) {
-  const auto manifest = backup::Manifest::read(archive);
-  if (!manifest) return std::unexpected(manifest.error());
-  const auto pool = series_at(context, options.place).pool(options.set);
-  if (!pool) return std::unexpected(pool.error());
-  const auto tier = open_referred_tier(context, options.tier_place, *manifest, options.set);
-  if (!tier) return std::unexpected(tier.error());
+  const auto manifest = GANTRY_TRY(backup::Manifest::read(archive));
+  const auto pool = GANTRY_TRY(series_at(context, options.place).pool(options.set));
+  const auto tier =
+      GANTRY_TRY(open_referred_tier(context, options.tier_place, manifest, options.set));
   backup::RestoreOptions wanted;
-  if (!options.is_local_only && !manifest->segments.empty()) wanted.pool = pool->get();
-  wanted.tier = tier->get();
-  return restore_manifest(context, options, archive, *manifest, std::move(wanted));
+  if (!options.is_local_only && !manifest.segments.empty()) wanted.pool = pool.get();
+  wanted.tier = tier.get();
+  return restore_manifest(context, options, archive, manifest, std::move(wanted));
 }
 
 // A running original may delete the chosen point meanwhile. Then it has a newer one.
@@ -127,18 +124,16 @@ Result<void> restore_point(Context& context, const RestoreOptions& options, back
   std::int64_t tried_ms = -1;
   for (int attempt = 0; attempt < kAttempts; ++attempt) {
     const auto chosen =
-        find_recovery_point(context, of_set, options.set, options.lineage, until_ms);
-    if (!chosen) return std::unexpected(chosen.error());
-    if (chosen->point.made_ms <= std::exchange(tried_ms, chosen->point.made_ms)) break;
-    const auto archive = backup::open_archive(
-        backup::place_below(options.place, options.set + '/' + chosen->lineage),
-        backup::kRecoveryFolder, context.env.variable, pause_of(context));
-    if (!archive) return std::unexpected(archive.error());
-    const auto manifest = backup::Manifest::read(**archive, chosen->point.manifest);
+        GANTRY_TRY(find_recovery_point(context, of_set, options.set, options.lineage, until_ms));
+    if (chosen.point.made_ms <= std::exchange(tried_ms, chosen.point.made_ms)) break;
+    const auto archive = GANTRY_TRY(
+        backup::open_archive(backup::place_below(options.place, options.set + '/' + chosen.lineage),
+                             backup::kRecoveryFolder, context.env.variable, pause_of(context)));
+    const auto manifest = backup::Manifest::read(*archive, chosen.point.manifest);
     backup::RestoreOptions wanted;
     wanted.tier = &of_set;
-    wanted.owners = chosen->owners;
-    done = manifest ? restore_manifest(context, options, **archive, *manifest, std::move(wanted))
+    wanted.owners = chosen.owners;
+    done = manifest ? restore_manifest(context, options, *archive, *manifest, std::move(wanted))
                     : std::unexpected(manifest.error());
     if (!done && done.error().code == ErrorCode::kCorrupt) {
       context.warn(fmt::format("the recovery point of {} is damaged; --at chooses an earlier one",

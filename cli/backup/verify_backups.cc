@@ -21,14 +21,12 @@ Result<BackupNames> find_backups(Context& context, const BackupsToVerify& wanted
   const backup::Series series = series_at(context, wanted.place);
   BackupNames found;
   if (!wanted.name.empty()) {
-    const auto entry = series.find(wanted.name, wanted.sets);
-    if (!entry) return std::unexpected(entry.error());
-    for (const std::string& set : entry->sets) found[set].insert(entry->name);
+    const auto entry = GANTRY_TRY(series.find(wanted.name, wanted.sets));
+    for (const std::string& set : entry.sets) found[set].insert(entry.name);
     return found;
   }
-  const auto entries = series.list();
-  if (!entries) return std::unexpected(entries.error());
-  for (const backup::SeriesEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(series.list());
+  for (const backup::SeriesEntry& entry : entries) {
     if (!entry.damage.empty()) {
       context.warn(printable(entry.damage));
       ++damaged;
@@ -38,10 +36,9 @@ Result<BackupNames> find_backups(Context& context, const BackupsToVerify& wanted
   }
   const auto root = bucket::open_place(
       wanted.place, {.variables = context.env.variable, .pause = pause_of(context)});
-  const auto objects = root ? (*root)->list("") : std::unexpected(root.error());
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects = GANTRY_TRY(root ? (*root)->list("") : std::unexpected(root.error()));
   // Pieces without a manifest are a damaged backup too.
-  for (const auto& [name, bytes] : *objects) {
+  for (const auto& [name, bytes] : objects) {
     const std::string set = name.substr(0, name.find('/')), rest = name.substr(set.size());
     if (set != "catalog" && std::ranges::count(name, '/') == 1 &&
         (rest == "/manifest.json" || rest.starts_with("/0000"))) {
@@ -54,16 +51,14 @@ Result<BackupNames> find_backups(Context& context, const BackupsToVerify& wanted
 Result<backup::Verified> verify_one(Context& context, const BackupsToVerify& wanted,
                                     backup::Verifier& verifier, const std::string& set,
                                     const std::string& name) {
-  const auto archive = backup::open_archive(backup::place_below(wanted.place, name), set,
-                                            context.env.variable, pause_of(context));
-  if (!archive) return std::unexpected(archive.error());
-  const auto manifest = backup::Manifest::read(**archive);
+  const auto archive = GANTRY_TRY(backup::open_archive(backup::place_below(wanted.place, name), set,
+                                                       context.env.variable, pause_of(context)));
+  const auto manifest = backup::Manifest::read(*archive);
   if (!manifest) return backup::Verified{.problems = {manifest.error().message}};
-  const auto tier = open_referred_tier(context, wanted.tier_place, *manifest, set);
-  if (!tier) return std::unexpected(tier.error());
+  const auto tier = GANTRY_TRY(open_referred_tier(context, wanted.tier_place, *manifest, set));
   Progress progress(context.env);
   auto verified =
-      verifier.verify(**archive, *manifest, tier->get(), shown_by(progress, context, set));
+      verifier.verify(*archive, *manifest, tier.get(), shown_by(progress, context, set));
   progress.clear();
   return verified;
 }

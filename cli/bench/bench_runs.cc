@@ -42,9 +42,8 @@ using Queues = std::vector<client::QueueAddress>;
 std::expected<Queues, Failure> queues_of(Context& context, const std::string& topic,
                                          decltype(client::writable_queues)& choose,
                                          std::string_view kind) {
-  const auto route = context.route(topic);
-  if (!route) return std::unexpected(route.error());
-  Queues queues = choose(topic, *route);
+  const auto route = GANTRY_TRY(context.route(topic));
+  Queues queues = choose(topic, route);
   if (!queues.empty()) return queues;
   return fail(ExitCode::kFailed, Cause::kNoQueue,
               fmt::format("topic {} has no {} queue", topic, kind),
@@ -88,12 +87,11 @@ std::expected<ProduceLoadOptions, Failure> produce_options(const Context& contex
                                                            const BenchOptions& options) {
   const auto bytes = parse_bytes(options.size);
   if (!bytes) return bad_usage("--size: " + bytes.error().message);
-  auto properties = parse_properties(options.properties);
-  if (!properties) return std::unexpected(properties.error());
+  auto properties = GANTRY_TRY(parse_properties(options.properties));
   ProduceLoadOptions load;
   load.security = context.security();
   load.deliver_after = options.deliver_after;
-  load.properties = std::move(*properties);
+  load.properties = std::move(properties);
   load.body_bytes = *bytes;
   load.threads = options.threads;
   load.connections = options.connections;
@@ -150,10 +148,9 @@ void follow_route(Context& context, const std::set<std::string>& topics, const L
 std::expected<std::vector<ConsumeLoad::Start>, Failure> starts(Context& context,
                                                                const std::string& topic,
                                                                const Place& from, bool to_the_end) {
-  auto queues = readable(context, topic);
-  if (!queues) return std::unexpected(queues.error());
+  auto queues = GANTRY_TRY(readable(context, topic));
   std::vector<ConsumeLoad::Start> starts;
-  for (client::QueueAddress& queue : *queues) {
+  for (client::QueueAddress& queue : queues) {
     client::Broker broker = context.broker(queue.address);
     const auto offset = offset_of(broker, queue.queue, from);
     if (!offset) return fail(offset.error());
@@ -220,9 +217,8 @@ template <class Consumer>
 Outcome exchange_messages(Context& context, const BenchOptions& options,
                           const std::set<std::string>& topics, const ProduceLoadOptions& sending,
                           Consumer& consumer, int copies) {
-  const auto queues = writable(context, topics);
-  if (!queues) return std::unexpected(queues.error());
-  ProduceLoad producer(sending, *queues);
+  const auto queues = GANTRY_TRY(writable(context, topics));
+  ProduceLoad producer(sending, queues);
   if (sending.is_application) producer.connect_and_start(context.env.stop);
   BenchReport sent(context, "sent", false);
   BenchReport received(context, "received", options.progress);
@@ -273,9 +269,8 @@ Outcome with_push_consumers(Context& context, const BenchOptions& options,
                             const ProduceLoadOptions& sending) {
   std::vector<ConsumeLoad::Start> all;
   for (const std::string& topic : topics) {
-    const auto begin = starts(context, topic, {Place::Kind::kLatest, 0}, false);
-    if (!begin) return std::unexpected(begin.error());
-    all.insert(all.end(), begin->begin(), begin->end());
+    const auto begin = GANTRY_TRY(starts(context, topic, {Place::Kind::kLatest, 0}, false));
+    all.insert(all.end(), begin.begin(), begin.end());
   }
   ConsumeLoadOptions consume = consume_options(context, options);
   consume.count = 0;
@@ -288,14 +283,13 @@ Outcome with_push_consumers(Context& context, const BenchOptions& options,
 Outcome with_grpc_consumers(Context& context, const BenchOptions& options,
                             const std::set<std::string>& topics,
                             const ProduceLoadOptions& sending) {
-  const auto queues = writable(context, topics);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(writable(context, topics));
   ReceiveLoad consumer({.grpc = sending.grpc,
                         .groups = numbered_groups("GRPC", options.groups),
                         .mark_prefix = sending.mark_prefix,
                         .threads = options.threads,
                         .timeout = sending.timeout},
-                       *queues);
+                       queues);
   consumer.wait_started(context.env.stop);
   if (const LoadStats stats = consumer.take_stats(); stats.errors > 0) {
     return fail(ExitCode::kFailed, Cause::kPartlyDone,
@@ -308,12 +302,10 @@ Outcome with_grpc_consumers(Context& context, const BenchOptions& options,
 }  // namespace
 
 Outcome bench_produce(Context& context, const BenchOptions& options) {
-  const auto load_options = produce_options(context, options);
-  if (!load_options) return std::unexpected(load_options.error());
-  const auto queues = writable(context, options.topic);
-  if (!queues) return std::unexpected(queues.error());
+  const auto load_options = GANTRY_TRY(produce_options(context, options));
+  const auto queues = GANTRY_TRY(writable(context, options.topic));
   BenchReport report(context, "sent", options.progress);
-  ProduceLoad load(*load_options, *queues);
+  ProduceLoad load(load_options, queues);
   run_seconds(
       context, options, report,
       [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
@@ -332,17 +324,15 @@ Outcome bench_consume(Context& context, const BenchOptions& options) {
   const auto place = parse_place(options.from, context.env.clock.wall_ms());
   if (!place) return bad_usage("--from: " + place.error().message);
   const bool waits = options.duration.count() > 0 || options.count > 0;
-  const auto queues = starts(context, options.topic, *place, !waits);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(starts(context, options.topic, *place, !waits));
   BenchOptions bounded = options;
   if (!waits) bounded.duration = std::chrono::days(1);  // the ends of the queues end it
-  ConsumeLoad load(consume_options(context, options), *queues);
+  ConsumeLoad load(consume_options(context, options), queues);
   return watch(context, bounded, load);
 }
 
 Outcome bench_pop(Context& context, const BenchOptions& options) {
-  const auto queues = readable(context, options.topic);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(readable(context, options.topic));
   PopLoadOptions load_options;
   load_options.security = context.security();
   load_options.topic = options.topic;
@@ -352,17 +342,15 @@ Outcome bench_pop(Context& context, const BenchOptions& options) {
   load_options.connections = options.connections;
   load_options.count = options.count;
   load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
-  PopLoad load(load_options, *queues);
+  PopLoad load(load_options, queues);
   return watch(context, options, load);
 }
 
 Outcome bench_request(Context& context, const BenchOptions& options) {
   const auto bytes = parse_bytes(options.size);
   if (!bytes) return bad_usage("--size: " + bytes.error().message);
-  const auto queues = writable(context, options.topic);
-  if (!queues) return std::unexpected(queues.error());
-  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
-  if (!begin) return std::unexpected(begin.error());
+  const auto queues = GANTRY_TRY(writable(context, options.topic));
+  const auto begin = GANTRY_TRY(starts(context, options.topic, {Place::Kind::kLatest, 0}, false));
   RequestLoadOptions load_options;
   load_options.security = context.security();
   load_options.topic = options.topic;
@@ -373,7 +361,7 @@ Outcome bench_request(Context& context, const BenchOptions& options) {
   load_options.count = options.count;
   load_options.timeout = std::chrono::milliseconds(context.options.timeout_ms);
   BenchReport report(context, "answered", options.progress);
-  RequestLoad load(load_options, *queues, *begin);
+  RequestLoad load(load_options, queues, begin);
   run_seconds(
       context, options, report,
       [&](steady_clock::time_point until) { return load.wait_done(context.env.stop, until); },
@@ -385,36 +373,33 @@ Outcome bench_request(Context& context, const BenchOptions& options) {
 }
 
 Outcome bench_both(Context& context, const BenchOptions& options) {
-  auto sending = produce_options(context, options);
-  if (!sending) return std::unexpected(sending.error());
-  const auto begin = starts(context, options.topic, {Place::Kind::kLatest, 0}, false);
-  if (!begin) return std::unexpected(begin.error());
+  auto sending = GANTRY_TRY(produce_options(context, options));
+  const auto begin = GANTRY_TRY(starts(context, options.topic, {Place::Kind::kLatest, 0}, false));
   ConsumeLoadOptions consume = consume_options(context, options);
   consume.count = 0;
-  consume.mark_prefix = sending->mark_prefix = new_mark_prefix();
-  ConsumeLoad consumer(consume, *begin);
-  return exchange_messages(context, options, {options.topic}, *sending, consumer, 1);
+  consume.mark_prefix = sending.mark_prefix = new_mark_prefix();
+  ConsumeLoad consumer(consume, begin);
+  return exchange_messages(context, options, {options.topic}, sending, consumer, 1);
 }
 
 Outcome bench_application(Context& context, const BenchOptions& options) {
-  auto sending = produce_options(context, options);
-  if (!sending) return std::unexpected(sending.error());
+  auto sending = GANTRY_TRY(produce_options(context, options));
   process::raise_open_files_limit();
-  sending->is_application = true;
-  sending->mark_prefix = new_mark_prefix();
+  sending.is_application = true;
+  sending.mark_prefix = new_mark_prefix();
   std::set<std::string> topics(options.topics.begin(), options.topics.end());
   if (topics.empty() && !options.grpc.empty())
     return bad_usage(
         fmt::format("--grpc needs a topic, because {} is a system topic", kBenchTopic));
   if (topics.empty()) topics.insert(kBenchTopic);
-  if (options.grpc.empty()) return with_push_consumers(context, options, topics, *sending);
+  if (options.grpc.empty()) return with_push_consumers(context, options, topics, sending);
   if (const auto address = net::parse_host_port(options.grpc); !address) {
     return bad_usage("--grpc: " + address.error().message);
   }
-  sending->grpc = {.address = options.grpc,
-                   .layer = context.security().layer,
-                   .user = {.user = context.options.user, .password = context.options.password}};
-  return with_grpc_consumers(context, options, topics, *sending);
+  sending.grpc = {.address = options.grpc,
+                  .layer = context.security().layer,
+                  .user = {.user = context.options.user, .password = context.options.password}};
+  return with_grpc_consumers(context, options, topics, sending);
 }
 
 }  // namespace gantry::cli

@@ -103,12 +103,11 @@ std::string table_text(const std::vector<BrokerState>& brokers, std::int64_t now
 }
 
 Outcome show_cluster(Context& context) {
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   warn_at_standby(context, {});
   std::vector<BrokerState> brokers;
   std::optional<Error> unreachable;
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     auto info = context.broker(node.address).runtime_info();
     if (info) {
       brokers.push_back({node, std::move(*info), {}});

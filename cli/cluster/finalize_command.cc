@@ -28,41 +28,36 @@ struct Finalization {
 // Changes nothing. An earlier release reports no supported level, and has no such request.
 std::expected<Finalization, Failure> plan_finalization(Context& context, const std::string& name) {
   GANTRY_TRY(refuse_at_standby(context, name));
-  auto set = BrokerSet::find(context, name);
-  if (!set) return std::unexpected(set.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
+  auto set = GANTRY_TRY(BrokerSet::find(context, name));
+  const auto view = GANTRY_TRY(set.view());
   const auto refuse = [&](const std::string& why) {
     return fail(ExitCode::kFailed, Cause::kOldMember,
                 fmt::format("{} cannot be finalized: {}", name, why), "No broker set was changed.");
   };
-  for (const SetMember& member : view->members) {
+  for (const SetMember& member : view.members) {
     if (member.http_address.empty()) continue;  // the leader names it below
-    const auto raft = set->ask_member(member.http_address, "/v1/raft");
+    const auto raft = set.ask_member(member.http_address, "/v1/raft");
     if (raft && !number_at(parse_json(*raft), "/supportedFeatureLevel"))
       return refuse(
           fmt::format("member {} runs an older release: upgrade it first", member.address));
   }
-  const auto checked = set->ask("POST", "/v1/raft/finalize/check");
+  const auto checked = set.ask("POST", "/v1/raft/finalize/check");
   if (!checked) return refuse(checked.error().message);
   const nlohmann::json raft = parse_json(*checked);
-  return Finalization{name, *std::move(set), number_at(raft, "/featureLevel").value_or(0),
+  return Finalization{name, std::move(set), number_at(raft, "/featureLevel").value_or(0),
                       number_at(raft, "/supportedFeatureLevel").value_or(0)};
 }
 
 Outcome finalize_sets(Context& context, const std::string& broker, bool yes) {
   std::set<std::string> names{broker};
   if (broker.empty()) {
-    const auto nodes = context.brokers();
-    if (!nodes) return std::unexpected(nodes.error());
-    if (!nodes->empty()) names.clear();  // else BrokerSet::find() says that there is none
-    for (const BrokerNode& node : *nodes) names.insert(node.name);
+    const auto nodes = GANTRY_TRY(context.brokers());
+    if (!nodes.empty()) names.clear();  // else BrokerSet::find() says that there is none
+    for (const BrokerNode& node : nodes) names.insert(node.name);
   }
   std::vector<Finalization> plans;
   for (const std::string& name : names) {
-    auto plan = plan_finalization(context, name);
-    if (!plan) return std::unexpected(plan.error());
-    plans.push_back(*std::move(plan));
+    plans.push_back(GANTRY_TRY(plan_finalization(context, name)));
   }
   std::string rising;
   for (const Finalization& plan : plans) {

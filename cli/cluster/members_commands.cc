@@ -53,12 +53,10 @@ Json view_json(const SetState& set) {
 
 Outcome show_members(Context& context, const std::string& broker) {
   warn_at_standby(context, broker);
-  const auto set = BrokerSet::find(context, broker);
-  if (!set) return std::unexpected(set.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
+  const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
+  const auto view = GANTRY_TRY(set.view());
   if (context.options.json) {
-    print_json(context, view_json(*view));
+    print_json(context, view_json(view));
     return {};
   }
   Table table({{"BROKER"},
@@ -68,26 +66,24 @@ Outcome show_members(Context& context, const std::string& broker) {
                {"STATE"},
                {"ADDRESS"},
                {"UUID"}});
-  for (const SetMember& member : view->members) {
-    table.add({view->broker_name, std::to_string(member.number), role_of(member), lag_of(member),
+  for (const SetMember& member : view.members) {
+    table.add({view.broker_name, std::to_string(member.number), role_of(member), lag_of(member),
                state_of(member), member.address, member.uuid});
   }
-  for (const auto& candidate : view->candidates) {
-    table.add({view->broker_name, "-", "candidate", "-", "waiting to join", candidate.address,
+  for (const auto& candidate : view.candidates) {
+    table.add({view.broker_name, "-", "candidate", "-", "waiting to join", candidate.address,
                candidate.uuid});
   }
   context.env.out << table.text();
-  if (!view->waiting.empty()) context.env.out << "waiting: " << view->waiting << '\n';
+  if (!view.waiting.empty()) context.env.out << "waiting: " << view.waiting << '\n';
   return {};
 }
 
 // What each member says of itself: the view of one is never enough to judge a set.
 Outcome show_status(Context& context, const std::string& broker) {
   warn_at_standby(context, broker);
-  const auto set = BrokerSet::find(context, broker);
-  if (!set) return std::unexpected(set.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
+  const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
+  const auto view = GANTRY_TRY(set.view());
   Json list = Json::array();
   Table table({{"NUMBER", Align::kRight},
                {"ROLE"},
@@ -98,12 +94,12 @@ Outcome show_status(Context& context, const std::string& broker) {
                {"LEADER"},
                {"ADDRESS"}});
   bool silent = false;
-  for (const SetMember& member : view->members) {
+  for (const SetMember& member : view.members) {
     const std::string number = std::to_string(member.number);
     const auto text =
         member.http_address.empty()
             ? Result<std::string>(make_error(ErrorCode::kUnavailable, "not connected"))
-            : set->ask_member(member.http_address, "/v1/raft");
+            : set.ask_member(member.http_address, "/v1/raft");
     const Json raft = text ? Json(parse_json(*text)) : Json();
     if (!raft.is_object()) {
       silent = true;
@@ -123,7 +119,7 @@ Outcome show_status(Context& context, const std::string& broker) {
     list.push_back(std::move(entry));
   }
   if (context.options.json) {
-    print_json(context, {{"broker", view->broker_name}, {"members", list}});
+    print_json(context, {{"broker", view.broker_name}, {"members", list}});
   } else {
     context.env.out << table.text();
   }
@@ -143,23 +139,19 @@ void say(Context& context, const Json& json, const std::string& text) {
 
 Outcome transfer(Context& context, const std::string& broker, const std::string& to) {
   GANTRY_TRY(refuse_at_standby(context, broker));
-  const auto set = BrokerSet::find(context, broker);
-  if (!set) return std::unexpected(set.error());
+  const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
   std::string path = "/v1/raft/transfer";
   if (!to.empty()) {
-    const auto view = set->view();
-    if (!view) return std::unexpected(view.error());
-    const auto target = find_member(*view, to);
-    if (!target) return std::unexpected(target.error());
-    path += "?target=" + target->uuid;
+    const auto view = GANTRY_TRY(set.view());
+    const auto target = GANTRY_TRY(find_member(view, to));
+    path += "?target=" + target.uuid;
   }
-  if (const auto done = set->ask("POST", path); !done) return std::unexpected(done.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
-  for (const SetMember& member : view->members) {
+  GANTRY_TRY(set.ask("POST", path));
+  const auto view = GANTRY_TRY(set.view());
+  for (const SetMember& member : view.members) {
     if (!member.leader) continue;
     say(context, {{"leader", member.uuid}, {"number", member.number}, {"address", member.address}},
-        fmt::format("{} is led by member {} at {}", view->broker_name, member.number,
+        fmt::format("{} is led by member {} at {}", view.broker_name, member.number,
                     member.address));
   }
   return {};
@@ -168,45 +160,38 @@ Outcome transfer(Context& context, const std::string& broker, const std::string&
 Outcome join(Context& context, const std::string& broker, const std::string& address,
              bool learner) {
   GANTRY_TRY(refuse_at_standby(context, broker));
-  const auto set = BrokerSet::find(context, broker);
-  if (!set) return std::unexpected(set.error());
-  const auto joined = set->ask("PUT", "/v1/members", nlohmann::json{{"address", address}}.dump());
-  if (!joined) return std::unexpected(joined.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
+  const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
+  GANTRY_TRY(set.ask("PUT", "/v1/members", nlohmann::json{{"address", address}}.dump()));
+  const auto view = GANTRY_TRY(set.view());
   // What is left of an earlier member may stand at the same address.
-  const auto member = std::ranges::find_if(view->members, [&](const SetMember& candidate) {
+  const auto member = std::ranges::find_if(view.members, [&](const SetMember& candidate) {
     return candidate.address == address && candidate.connected;
   });
-  if (member == view->members.end()) {
+  if (member == view.members.end()) {
     return fail(
         ExitCode::kUnreachable, Cause::kMemberBehind,
         fmt::format("the new member at {} has become unreachable; it is a learner", address),
         "Start it and run the same command again.");
   }
   if (!learner) {
-    if (auto promoted = promote_when_caught_up(context, *set, *member); !promoted) return promoted;
+    if (auto promoted = promote_when_caught_up(context, set, *member); !promoted) return promoted;
   }
   say(context,
       {{"uuid", member->uuid}, {"number", member->number}, {"role", learner ? "learner" : "voter"}},
       fmt::format("{} at {} is member {} of {}, a {}", member->uuid, address, member->number,
-                  view->broker_name, learner ? "learner" : "voter"));
+                  view.broker_name, learner ? "learner" : "voter"));
   return {};
 }
 
 Outcome remove_member(Context& context, const std::string& broker, const std::string& who) {
   GANTRY_TRY(refuse_at_standby(context, broker));
-  const auto set = BrokerSet::find(context, broker);
-  if (!set) return std::unexpected(set.error());
-  const auto view = set->view();
-  if (!view) return std::unexpected(view.error());
-  const auto member = find_member(*view, who);
-  if (!member) return std::unexpected(member.error());
-  const auto removed = set->ask("DELETE", "/v1/members/" + member->uuid);
-  if (!removed) return std::unexpected(removed.error());
-  say(context, {{"uuid", member->uuid}, {"removed", true}},
-      fmt::format("member {} at {} was removed from {}", member->number, member->address,
-                  view->broker_name));
+  const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
+  const auto view = GANTRY_TRY(set.view());
+  const auto member = GANTRY_TRY(find_member(view, who));
+  GANTRY_TRY(set.ask("DELETE", "/v1/members/" + member.uuid));
+  say(context, {{"uuid", member.uuid}, {"removed", true}},
+      fmt::format("member {} at {} was removed from {}", member.number, member.address,
+                  view.broker_name));
   return {};
 }
 

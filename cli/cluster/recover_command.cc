@@ -33,9 +33,8 @@ struct RecoverOptions {
 
 Result<MemberReport> report_of(Context& context, const std::string& http) {
   const BrokerSet member = BrokerSet::at(context, http);
-  auto view = member.view_of_one();
-  if (!view) return std::unexpected(view.error());
-  if (view->members.empty()) {
+  auto view = GANTRY_TRY(member.view_of_one());
+  if (view.members.empty()) {
     // An older release has no such path.
     const auto site =
         protocol::SiteMembers::from_json(member.ask_member(http, "/v1/site").value_or(""));
@@ -44,9 +43,8 @@ Result<MemberReport> report_of(Context& context, const std::string& http) {
           ErrorCode::kConflict, Cause::kChangeRefused,
           http + " is a standby, which has no Raft group: see `gantry standby status`");
   }
-  const auto raft = member.ask_member(http, "/v1/raft");
-  if (!raft) return std::unexpected(raft.error());
-  return parse_report(*raft, std::move(*view), http);
+  const auto raft = GANTRY_TRY(member.ask_member(http, "/v1/raft"));
+  return parse_report(raft, std::move(view), http);
 }
 
 // Everybody that can be reached: the members that are named, or that the NameServer knows, and
@@ -173,9 +171,7 @@ Outcome carry_out(Context& context, const RecoveryPlan& plan) {
   const BrokerSet member = BrokerSet::at(context, chosen.http_address);
   const nlohmann::json body = {
       {"acceptLoss", true}, {"survivors", plan.survivors()}, {"givenUp", plan.given_up()}};
-  if (const auto done = member.ask("POST", "/v1/raft/recover", body.dump()); !done) {
-    return std::unexpected(done.error());
-  }
+  GANTRY_TRY(member.ask("POST", "/v1/raft/recover", body.dump()));
   std::string last = "it has not reported leadership";
   const bool leads = wait_until(
       context.env.stop, std::chrono::milliseconds(context.options.timeout_ms), kLookAgain, [&] {
@@ -191,25 +187,23 @@ Outcome carry_out(Context& context, const RecoveryPlan& plan) {
 }
 
 Outcome recover(Context& context, const RecoverOptions& options) {
-  const auto reports = gather(context, options);
-  if (!reports) return std::unexpected(reports.error());
-  const auto plan = plan_recovery(*reports);
-  if (!plan) return std::unexpected(plan.error());
-  if (!context.options.json) context.env.out << table_of(*plan) << losses_of(*plan) << std::flush;
+  const auto reports = GANTRY_TRY(gather(context, options));
+  const auto plan = GANTRY_TRY(plan_recovery(reports));
+  if (!context.options.json) context.env.out << table_of(plan) << losses_of(plan) << std::flush;
   if (!options.accept_loss) {
-    if (context.options.json) print_json(context, plan_json(*plan, false));
+    if (context.options.json) print_json(context, plan_json(plan, false));
     return fail(ExitCode::kUsage, Cause::kNotConfirmed,
                 "nothing was changed: recovery loses data and cannot be undone",
                 "Start every member that you can. If the unreachable members are permanently lost, "
                 "add --accept-loss.");
   }
-  if (const auto done = carry_out(context, *plan); !done) return done;
+  if (const auto done = carry_out(context, plan); !done) return done;
   if (context.options.json) {
-    print_json(context, plan_json(*plan, true));
+    print_json(context, plan_json(plan, true));
   } else {
     context.env.out << fmt::format(
         "{} continues with member {} alone. Add members with: gantry cluster join HOST:RAFTPORT\n",
-        plan->broker_name, plan->chosen);
+        plan.broker_name, plan.chosen);
   }
   return {};
 }

@@ -135,7 +135,7 @@ std::expected<RecoveryPlan, Failure> plan_recovery(const std::vector<MemberRepor
                 "no voter of the broker set is reachable",
                 "Specify the HTTP addresses of the surviving members: --http HOST:PORT");
   }
-  if (const auto one = check_one_set(answering); !one) return std::unexpected(one.error());
+  GANTRY_TRY(check_one_set(answering));
   const MemberReport* chosen = choose_survivor(answering);
   if (chosen == nullptr) {
     return fail(ExitCode::kFailed, Cause::kNotRecovered,

@@ -86,13 +86,12 @@ std::vector<Error> read_errors_of(const std::vector<MemberSettings>& members) {
 // Fails if no member responds, or if one of `keys` is unknown or secret.
 std::expected<std::vector<MemberSettings>, Failure> read_member_settings(
     Context& context, const BrokerCommandOptions& options, const std::vector<std::string>& keys) {
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   const auto selects = [](const std::string& wanted, const std::string& value) {
     return wanted.empty() || wanted == value;
   };
   std::vector<MemberSettings> members;
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     if (selects(options.brokers.cluster, node.cluster) &&
         selects(options.brokers.broker, node.name) && selects(options.member, node.address)) {
       members.push_back({node, BrokerSettings::read(context.broker(node.address))});
@@ -107,7 +106,7 @@ std::expected<std::vector<MemberSettings>, Failure> read_member_settings(
     return std::unexpected(fail_with_all(context, errors).error());
   }
   for (const std::string& key : keys) {
-    if (auto known = check_setting_key(key, members); !known) return std::unexpected(known.error());
+    GANTRY_TRY(check_setting_key(key, members));
   }
   return members;
 }
@@ -139,11 +138,10 @@ std::vector<std::string> unregistered_members(Context& context,
 Outcome get_broker_settings(Context& context, const BrokerCommandOptions& options) {
   const std::vector<std::string>& keys = options.settings;
   warn_at_standby(context, options.brokers.broker);
-  const auto members = read_member_settings(context, options, keys);
-  if (!members) return std::unexpected(members.error());
+  const auto members = GANTRY_TRY(read_member_settings(context, options, keys));
   Json list = Json::array();
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> holders;
-  for (const auto& [node, settings] : *members) {
+  for (const auto& [node, settings] : members) {
     std::map<std::string, std::string> shown;
     for (const config::Entry& entry : settings.value_or(BrokerSettings()).entries) {
       if (is_secret_setting(entry.key)) continue;
@@ -159,16 +157,15 @@ Outcome get_broker_settings(Context& context, const BrokerCommandOptions& option
   } else {
     Table table({{"KEY"}, {"MEMBER"}, {"VALUE"}});
     for (auto& [setting, names] : holders) {
-      if (names.size() == members->size() && names.size() > 1) names = {"all"};
+      if (names.size() == members.size() && names.size() > 1) names = {"all"};
       for (const std::string& name : names) table.add({setting.first, name, setting.second});
     }
     context.env.out << table.text();
   }
   if (options.member.empty()) {
-    for (const std::string& problem : unregistered_members(context, *members))
-      context.warn(problem);
+    for (const std::string& problem : unregistered_members(context, members)) context.warn(problem);
   }
-  return fail_with_all(context, read_errors_of(*members));
+  return fail_with_all(context, read_errors_of(members));
 }
 
 // Returns the member's remark, which names the keys that need a restart or were not saved.
@@ -211,19 +208,18 @@ Outcome set_broker_settings(Context& context, const BrokerCommandOptions& option
     config::append_property(properties, setting->first, setting->second);
   }
   GANTRY_TRY(refuse_at_standby(context, options.brokers.broker));
-  const auto members = read_member_settings(context, options, keys);
-  if (!members) return std::unexpected(members.error());
+  const auto members = GANTRY_TRY(read_member_settings(context, options, keys));
   if (const auto own = std::ranges::find_first_of(keys, kIdentityKeys);
-      own != keys.end() && members->size() > 1) {
+      own != keys.end() && members.size() > 1) {
     return bad_usage(*own + " identifies a broker, so it cannot be set on several at once",
                      "Select one with --member HOST:PORT.");
   }
   std::vector<std::string> problems;
-  if (options.member.empty()) problems = unregistered_members(context, *members);
+  if (options.member.empty()) problems = unregistered_members(context, members);
   std::vector<Error> errors;
   Json list = Json::array();
   Table table({{"BROKER"}, {"MEMBER"}, {"RESULT"}, {"REMARK"}});
-  for (const MemberSettings& member : *members) {
+  for (const MemberSettings& member : members) {
     const auto done = change_member_settings(context, member, keys, properties);
     const std::string& remark = done ? *done : done.error().message;
     if (!done) {
@@ -236,7 +232,7 @@ Outcome set_broker_settings(Context& context, const BrokerCommandOptions& option
                     {"remark", remark}});
     table.add({member.node.name, member.node.address, done ? "changed" : "failed", remark});
   }
-  if (errors.size() == members->size()) return fail_with_all(context, errors);
+  if (errors.size() == members.size()) return fail_with_all(context, errors);
   if (context.options.json) {
     print_json(context, {{"brokers", list}});
   } else {

@@ -102,9 +102,8 @@ std::expected<ClientSteps, Failure> client_steps(Context& context, const std::st
   query.topic = trace_topic;
   query.value = id;
   query.count_max = ClientSteps::kTracesMax;
-  const auto traces = query_brokers(context, query);
-  if (!traces) return std::unexpected(traces.error());
-  return ClientSteps{steps_of(*traces, id), traces->size() >= ClientSteps::kTracesMax};
+  const auto traces = GANTRY_TRY(query_brokers(context, query));
+  return ClientSteps{steps_of(traces, id), traces.size() >= ClientSteps::kTracesMax};
 }
 
 bool has_client_traces(Context& context, const std::string& topic, const std::string& id) {

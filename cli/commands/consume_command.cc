@@ -92,9 +92,8 @@ class Consume {
   }
 
   Outcome start() {
-    const auto route = context_.route(options_.topic);
-    if (!route) return std::unexpected(route.error());
-    auto queues = client::readable_queues(options_.topic, *route);
+    const auto route = GANTRY_TRY(context_.route(options_.topic));
+    auto queues = client::readable_queues(options_.topic, route);
     if (!options_.queue.empty()) {
       const auto name = parse_queue_name(options_.queue);
       if (!name) return bad_usage(name.error().message);

@@ -45,9 +45,7 @@ std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
   if (!route) {
     if (route.error().code != ExitCode::kNotFound) return std::unexpected(route.error());
     // The first dead letter makes the topic.
-    if (const auto known = find_group(context, group); !known) {
-      return std::unexpected(known.error());
-    }
+    GANTRY_TRY(find_group(context, group));
     return std::vector<LetterQueue>{};
   }
   const auto readable = client::readable_queues(topic, *route);

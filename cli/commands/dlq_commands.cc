@@ -47,10 +47,9 @@ std::expected<std::vector<Letter>, Failure> letters_to_show(
   const auto max = static_cast<std::size_t>(options.count_max);
   std::vector<Letter> letters;
   for (const LetterQueue& queue : queues) {
-    auto read =
-        read_letters(context, queue, newest ? queue.end - options.count_max : options.from, max);
-    if (!read) return std::unexpected(read.error());
-    for (Message& message : *read) letters.push_back({queue.name(), std::move(message)});
+    auto read = GANTRY_TRY(
+        read_letters(context, queue, newest ? queue.end - options.count_max : options.from, max));
+    for (Message& message : read) letters.push_back({queue.name(), std::move(message)});
   }
   if (newest) {
     std::ranges::stable_sort(letters, std::ranges::greater{}, [](const Letter& letter) {
@@ -68,15 +67,13 @@ std::string why(const Message& letter) {
 }
 
 Outcome list_letters(Context& context, const ListOptions& options) {
-  const auto queues = letter_queues(context, options.group, options.queue);
-  if (!queues) return std::unexpected(queues.error());
-  const auto letters = letters_to_show(context, options, *queues);
-  if (!letters) return std::unexpected(letters.error());
+  const auto queues = GANTRY_TRY(letter_queues(context, options.group, options.queue));
+  const auto letters = GANTRY_TRY(letters_to_show(context, options, queues));
   std::int64_t total = 0;
-  for (const LetterQueue& queue : *queues) total += queue.end - queue.begin;
+  for (const LetterQueue& queue : queues) total += queue.end - queue.begin;
   if (context.options.json) {
     Json list = Json::array();
-    for (const Letter& letter : *letters) {
+    for (const Letter& letter : letters) {
       list.push_back({{"queue", letter.queue},
                       {"offset", letter.message.queue_offset},
                       {"fromTopic", topic_of_letter(letter.message)},
@@ -94,7 +91,7 @@ Outcome list_letters(Context& context, const ListOptions& options) {
                {"MESSAGE"},
                {"TAG"},
                {"KEYS"}});
-  for (const auto& [queue, message] : *letters) {
+  for (const auto& [queue, message] : letters) {
     table.add({format_time(message.store_timestamp_ms), queue, std::to_string(message.queue_offset),
                std::string(topic_of_letter(message)), why(message), std::string(message.id()),
                std::string(message.tag()), std::string(message.keys())});
@@ -115,15 +112,14 @@ struct Chosen {
 
 std::expected<LetterQueue, Failure> queue_to_resend(Context& context,
                                                     const ResendOptions& options) {
-  auto queues = letter_queues(context, options.group, options.queue);
-  if (!queues) return std::unexpected(queues.error());
-  if (queues->empty()) {
+  auto queues = GANTRY_TRY(letter_queues(context, options.group, options.queue));
+  if (queues.empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("group {} has no dead letters{}{}", options.group,
                             options.queue.empty() ? "" : " in queue ", options.queue));
   }
-  if (queues->size() > 1) return which_queue(*queues);
-  return std::move(queues->front());
+  if (queues.size() > 1) return which_queue(queues);
+  return std::move(queues.front());
 }
 
 std::expected<Chosen, Failure> choose(const ResendOptions& options, const Message& letter) {
@@ -152,27 +148,24 @@ std::expected<std::vector<Chosen>, Failure> choose_all(Context& context,
                                                        const LetterQueue& queue) {
   std::vector<Chosen> chosen;
   const auto add = [&](const Message& letter) -> Outcome {
-    auto one = choose(options, letter);
-    if (!one) return std::unexpected(one.error());
-    chosen.push_back(*std::move(one));
+    chosen.push_back(GANTRY_TRY(choose(options, letter)));
     return {};
   };
   for (const std::int64_t offset : options.offsets) {
     const auto letter = context.broker(queue.at.address).message_of_queue(queue.at.queue, offset);
     if (!letter) return fail(letter.error());
-    if (auto added = add(*letter); !added) return std::unexpected(added.error());
+    GANTRY_TRY(add(*letter));
   }
   constexpr std::size_t kReadAtOnce = 256;
   const auto max = static_cast<std::size_t>(options.count_max);
   for (std::int64_t from = options.from; chosen.size() < max;) {
     const auto letters =
-        read_letters(context, queue, from, std::min(kReadAtOnce, max - chosen.size()));
-    if (!letters) return std::unexpected(letters.error());
-    if (letters->empty()) break;
-    for (const Message& letter : *letters) {
-      if (auto added = add(letter); !added) return std::unexpected(added.error());
+        GANTRY_TRY(read_letters(context, queue, from, std::min(kReadAtOnce, max - chosen.size())));
+    if (letters.empty()) break;
+    for (const Message& letter : letters) {
+      GANTRY_TRY(add(letter));
     }
-    from = letters->back().queue_offset + 1;
+    from = letters.back().queue_offset + 1;
   }
   return chosen;
 }
@@ -183,7 +176,7 @@ Outcome confirm_resend(Context& context, const ResendOptions& options,
   for (const Chosen& letter : chosen) ++topics[letter.topic];
   std::string where;
   for (const auto& [topic, count] : topics) {
-    if (const auto route = context.route(topic); !route) return std::unexpected(route.error());
+    GANTRY_TRY(context.route(topic));
     where += fmt::format("{}{} to {}", where.empty() ? "" : ", ", count, topic);
   }
   const bool has_light_queues = std::ranges::any_of(
@@ -210,13 +203,12 @@ std::string rest_of(const ResendOptions& options, const LetterQueue& queue,
 Result<client::Producer::Sent> send_again(Context& context, client::Producer& producer,
                                           const LetterQueue& queue, const Chosen& chosen) {
   const auto letter =
-      context.broker(queue.at.address).message_of_queue(queue.at.queue, chosen.offset);
-  if (!letter) return std::unexpected(letter.error());
-  client::OutgoingMessage again = client::sent_again(*letter, chosen.topic);
+      GANTRY_TRY(context.broker(queue.at.address).message_of_queue(queue.at.queue, chosen.offset));
+  client::OutgoingMessage again = client::sent_again(letter, chosen.topic);
   if (!chosen.light_queues.empty())
     again.properties.emplace_back(protocol::property::kLiteQueue, chosen.light_queues);
   // Each broker set has its own such queue, and the group is known to read this set's.
-  if (!chosen.light_queues.empty() || !letter->property(protocol::property::kLiteTopic).empty())
+  if (!chosen.light_queues.empty() || !letter.property(protocol::property::kLiteTopic).empty())
     again.broker_name = queue.at.queue.broker_name;
   return producer.send(again);
 }
@@ -268,26 +260,24 @@ Outcome resend(Context& context, const ResendOptions& options) {
                                  "with: gantry dlq list {}",
                                  options.group));
   }
-  const auto queue = queue_to_resend(context, options);
-  if (!queue) return std::unexpected(queue.error());
-  const auto chosen = choose_all(context, options, *queue);
-  if (!chosen) return std::unexpected(chosen.error());
-  if (chosen->empty()) {
+  const auto queue = GANTRY_TRY(queue_to_resend(context, options));
+  const auto chosen = GANTRY_TRY(choose_all(context, options, queue));
+  if (chosen.empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("queue {} has no dead letter from offset {} on, it holds offsets {} to "
                             "{}",
-                            queue->name(), options.from, queue->begin, queue->end - 1));
+                            queue.name(), options.from, queue.begin, queue.end - 1));
   }
-  if (auto agreed = confirm_resend(context, options, *chosen); !agreed) return agreed;
+  if (auto agreed = confirm_resend(context, options, chosen); !agreed) return agreed;
   Json sent = Json::array();
-  auto outcome = send_all(context, options, *queue, *chosen, sent);
+  auto outcome = send_all(context, options, queue, chosen, sent);
   if (context.options.json) {
-    print_json(context, {{"group", options.group}, {"queue", queue->name()}, {"sent", sent}});
+    print_json(context, {{"group", options.group}, {"queue", queue.name()}, {"sent", sent}});
   } else if (outcome) {
     context.env.out << fmt::format(
         "{} sent. Dead letters remain until retention deletes them; the next one has offset {} or "
         "more.\n",
-        sent.size(), std::ranges::max(*chosen, {}, &Chosen::offset).offset + 1);
+        sent.size(), std::ranges::max(chosen, {}, &Chosen::offset).offset + 1);
   }
   return outcome;
 }

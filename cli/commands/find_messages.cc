@@ -45,10 +45,9 @@ std::expected<std::vector<Message>, Failure> query_broker(Context& context,
 
 std::expected<std::vector<Message>, Failure> query_brokers(Context& context,
                                                            const Broker::Query& query) {
-  const auto route = context.route(query.topic);
-  if (!route) return std::unexpected(route.error());
+  const auto route = GANTRY_TRY(context.route(query.topic));
   std::vector<Message> all;
-  for (const protocol::BrokerData& data : route->broker_datas) {
+  for (const protocol::BrokerData& data : route.broker_datas) {
     const auto address = client::any_address(data);
     if (!address) continue;
     auto found = query_broker(context, *address, query);

@@ -19,9 +19,8 @@ namespace {
 // --- list ---
 
 Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
-  const auto masters = context.masters(filter);
-  if (!masters) return std::unexpected(masters.error());
-  auto groups = collect_groups(context, *masters);
+  const auto masters = GANTRY_TRY(context.masters(filter));
+  auto groups = collect_groups(context, masters);
   if (!groups) return fail_for_cluster(groups.error());
   const std::size_t found = groups->size();
   if (!all) std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
@@ -33,22 +32,20 @@ Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
                {"MODEL"},
                {"BROKERS", Align::kRight}});
   for (const auto& [name, group] : *groups) {
-    const auto members = collect_members(context, name, group.brokers);
-    if (!members) return std::unexpected(members.error());
-    const auto stats = collect_stats(context, name, "", group.brokers);
-    if (!stats) return std::unexpected(stats.error());
+    const auto members = GANTRY_TRY(collect_members(context, name, group.brokers));
+    const auto stats = GANTRY_TRY(collect_stats(context, name, "", group.brokers));
     list.push_back({{"group", name},
-                    {"members", members->members.size()},
-                    {"lag", total_lag(*stats)},
-                    {"offsetDifference", total_offset_difference(*stats)},
-                    {"lagEstimated", is_lag_estimated(*stats)},
-                    {"tps", stats->consume_tps},
-                    {"model", model_text(*members)},
-                    {"consumeType", type_text(*members)},
+                    {"members", members.members.size()},
+                    {"lag", total_lag(stats)},
+                    {"offsetDifference", total_offset_difference(stats)},
+                    {"lagEstimated", is_lag_estimated(stats)},
+                    {"tps", stats.consume_tps},
+                    {"model", model_text(members)},
+                    {"consumeType", type_text(members)},
                     {"system", is_system_group(name)},
                     {"brokers", group.brokers.size()}});
-    table.add({name, std::to_string(members->members.size()), std::to_string(total_lag(*stats)),
-               fmt::format("{:.1f}", stats->consume_tps), std::string(model_text(*members)),
+    table.add({name, std::to_string(members.members.size()), std::to_string(total_lag(stats)),
+               fmt::format("{:.1f}", stats.consume_tps), std::string(model_text(members)),
                std::to_string(group.brokers.size())});
   }
   if (context.options.json) {
@@ -66,17 +63,15 @@ Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
 // --- lag ---
 
 Outcome show_lag(Context& context, const std::string& name, const std::string& topic) {
-  const auto group = find_group(context, name);
-  if (!group) return std::unexpected(group.error());
+  const auto group = GANTRY_TRY(find_group(context, name));
   if (!topic.empty()) {
-    if (const auto route = context.route(topic); !route) return std::unexpected(route.error());
+    GANTRY_TRY(context.route(topic));
   }
-  const auto stats = collect_stats(context, name, topic, group->brokers);
-  if (!stats) return std::unexpected(stats.error());
-  const std::string quota = throttling_quota(context, name, group->brokers);
+  const auto stats = GANTRY_TRY(collect_stats(context, name, topic, group.brokers));
+  const std::string quota = throttling_quota(context, name, group.brokers);
   if (context.options.json) {
     Json queues = Json::array();
-    for (const auto& [queue, offsets] : stats->offset_table) {
+    for (const auto& [queue, offsets] : stats.offset_table) {
       queues.push_back({{"topic", queue.topic},
                         {"broker", queue.broker_name},
                         {"queue", queue.queue_id},
@@ -88,10 +83,10 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
                         {"lastConsumedMs", offsets.last_timestamp_ms}});
     }
     print_json(context, {{"group", name},
-                         {"lag", total_lag(*stats)},
-                         {"offsetDifference", total_offset_difference(*stats)},
-                         {"lagEstimated", is_lag_estimated(*stats)},
-                         {"tps", stats->consume_tps},
+                         {"lag", total_lag(stats)},
+                         {"offsetDifference", total_offset_difference(stats)},
+                         {"lagEstimated", is_lag_estimated(stats)},
+                         {"tps", stats.consume_tps},
                          {"throttledBy", quota.empty() ? Json() : Json(quota)},
                          {"queues", queues}});
     return {};
@@ -104,7 +99,7 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
                {"LAG", Align::kRight},
                {"OFFSET DIFF", Align::kRight},
                {"LAST CONSUMED"}});
-  for (const auto& [queue, offsets] : stats->offset_table) {
+  for (const auto& [queue, offsets] : stats.offset_table) {
     table.add({queue.topic, queue.broker_name, std::to_string(queue.queue_id),
                std::to_string(offsets.broker_offset), std::to_string(offsets.consumer_offset),
                std::to_string(offsets.lag()), std::to_string(offsets.offset_difference()),
@@ -117,10 +112,10 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
   }
   context.env.out << table.text()
                   << fmt::format("\nLag {}{}, consumed per second {:.1f}, offset difference {}\n",
-                                 format_count(total_lag(*stats)),
-                                 is_lag_estimated(*stats) ? " (estimated)" : "", stats->consume_tps,
-                                 format_count(total_offset_difference(*stats)));
-  if (stats->broadcasts.value_or(false)) {
+                                 format_count(total_lag(stats)),
+                                 is_lag_estimated(stats) ? " (estimated)" : "", stats.consume_tps,
+                                 format_count(total_offset_difference(stats)));
+  if (stats.broadcasts.value_or(false)) {
     context.env.out << "The group broadcasts, so only its consumers know their progress.\n";
   }
   if (!quota.empty()) {
@@ -134,11 +129,9 @@ Outcome show_lag(Context& context, const std::string& name, const std::string& t
 // --- delete ---
 
 Outcome delete_group(Context& context, const std::string& name, bool yes) {
-  const auto group = find_group(context, name);
-  if (!group) return std::unexpected(group.error());
-  const auto members = collect_members(context, name, group->brokers);
-  if (!members) return std::unexpected(members.error());
-  if (const std::size_t online = members->members.size(); online > 0) {
+  const auto group = GANTRY_TRY(find_group(context, name));
+  const auto members = GANTRY_TRY(collect_members(context, name, group.brokers));
+  if (const std::size_t online = members.members.size(); online > 0) {
     return fail(
         ExitCode::kFailed, Cause::kGroupInUse,
         fmt::format("group {} has {} member{} online", name, online, online == 1 ? "" : "s"),
@@ -149,7 +142,7 @@ Outcome delete_group(Context& context, const std::string& name, bool yes) {
       !agreed) {
     return agreed;
   }
-  for (const BrokerNode& node : group->brokers) {
+  for (const BrokerNode& node : group.brokers) {
     if (auto done = context.broker(node.address).delete_group(name); !done) {
       return fail(done.error());
     }

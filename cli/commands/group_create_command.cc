@@ -36,21 +36,19 @@ std::expected<Config, Failure> with_options(Config config, const GroupOptions& o
 }
 
 Outcome create_group(Context& context, const GroupOptions& options) {
-  const auto masters = context.masters(options.brokers);
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters(options.brokers));
   // All brokers are compared before one of them is changed.
   std::vector<std::pair<BrokerNode, Config>> changes;
   std::vector<std::string> warnings;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     const auto groups = context.broker(node.address).groups();
     if (!groups) return fail(groups.error());
     const auto found = groups->find(options.group);
     const bool exists = found != groups->end();
     const Config before = exists ? found->second : Config();
-    auto wanted = with_options(before, options);
-    if (!wanted) return std::unexpected(wanted.error());
-    warn_of_idle_attributes(context, node, *wanted, warnings);
-    if (exists && *wanted == before) continue;
+    auto wanted = GANTRY_TRY(with_options(before, options));
+    warn_of_idle_attributes(context, node, wanted, warnings);
+    if (exists && wanted == before) continue;
     if (exists && !options.update) {
       return fail(
           ExitCode::kFailed, Cause::kBadSettings,
@@ -59,9 +57,9 @@ Outcome create_group(Context& context, const GroupOptions& options) {
     }
     // Brokers keep the attributes that a request does not name.
     for (const auto& [key, value] : before.attributes) {
-      if (wanted->attributes.at(key) == value) wanted->attributes.erase(key);
+      if (wanted.attributes.at(key) == value) wanted.attributes.erase(key);
     }
-    changes.emplace_back(node, as_request(*std::move(wanted)));
+    changes.emplace_back(node, as_request(std::move(wanted)));
   }
   Json changed = Json::array();
   for (const auto& [node, config] : changes) {

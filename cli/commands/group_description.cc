@@ -231,47 +231,44 @@ std::string description_text(const std::string& name, const GroupInfo& group,
 }  // namespace
 
 Outcome describe_group(Context& context, const std::string& name) {
-  const auto group = find_group(context, name);
-  if (!group) return std::unexpected(group.error());
-  auto members = collect_members(context, name, group->brokers);
-  if (!members) return std::unexpected(members.error());
-  const auto stats = collect_stats(context, name, "", group->brokers);
-  if (!stats) return std::unexpected(stats.error());
-  const QueueOwners owners = collect_owners(context, name, *members, group->brokers);
+  const auto group = GANTRY_TRY(find_group(context, name));
+  auto members = GANTRY_TRY(collect_members(context, name, group.brokers));
+  const auto stats = GANTRY_TRY(collect_stats(context, name, "", group.brokers));
+  const QueueOwners owners = collect_owners(context, name, members, group.brokers);
   if (owners.silent > 0) {
     context.warn(fmt::format("{} of {} members do not report their assigned queues", owners.silent,
-                             members->members.size()));
+                             members.members.size()));
   }
-  const LagCauses causes = collect_causes(context, name, *group, *members);
+  const LagCauses causes = collect_causes(context, name, group, members);
   for (const std::string& note : causes.notes) context.warn(note);
   if (context.options.json) {
-    const bool is_up_to_date = total_lag(*stats) == 0 && causes.reasons.empty() &&
+    const bool is_up_to_date = total_lag(stats) == 0 && causes.reasons.empty() &&
                                causes.quota.empty() && causes.notes.empty() &&
-                               (!members->members.empty() || !stats->offset_table.empty());
+                               (!members.members.empty() || !stats.offset_table.empty());
     print_json(context,
                {{"group", name},
-                {"online", !members->members.empty()},
-                {"model", model_text(*members)},
-                {"consumeType", type_text(*members)},
-                {"lag", total_lag(*stats)},
-                {"offsetDifference", total_offset_difference(*stats)},
-                {"lagEstimated", is_lag_estimated(*stats)},
+                {"online", !members.members.empty()},
+                {"model", model_text(members)},
+                {"consumeType", type_text(members)},
+                {"lag", total_lag(stats)},
+                {"offsetDifference", total_offset_difference(stats)},
+                {"lagEstimated", is_lag_estimated(stats)},
                 {"oldestWaitingMs", causes.oldest_ms},
                 {"throttledBy", causes.quota},
                 {"reasons", reasons_json(causes)},
-                {"tps", stats->consume_tps},
-                {"config", config_json(group->config)},
-                {"lagByTopic", lag_by_topic(*stats)},
-                {"queues", queues_json(*stats, owners)},
-                {"subscriptions", subscriptions_json(*members)},
-                {"members", members_json(*members, causes)},
+                {"tps", stats.consume_tps},
+                {"config", config_json(group.config)},
+                {"lagByTopic", lag_by_topic(stats)},
+                {"queues", queues_json(stats, owners)},
+                {"subscriptions", subscriptions_json(members)},
+                {"members", members_json(members, causes)},
                 {"upToDate", is_up_to_date},
                 {"notes", causes.notes},
-                {"ordered", causes.is_ordered || group->config.consume_message_orderly},
+                {"ordered", causes.is_ordered || group.config.consume_message_orderly},
                 {"subscriptionsDiffer", causes.has(protocol::LagCause::kSubscriptionsDiffer)}});
     return {};
   }
-  context.env.out << description_text(name, *group, *members, *stats, owners, causes);
+  context.env.out << description_text(name, group, members, stats, owners, causes);
   return {};
 }
 

@@ -34,9 +34,8 @@ Outcome set_mode(Context& context, const PopOptions& options) {
   mode.consumer_group = options.group;
   mode.mode =
       options.off ? protocol::MessageRequestMode::kPull : protocol::MessageRequestMode::kPop;
-  const auto masters = context.masters_of(options.topic);
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
+  const auto masters = GANTRY_TRY(context.masters_of(options.topic));
+  for (const BrokerNode& node : masters) {
     mode.pop_share_queue_num = share_at(context, node, options);
     if (auto done = context.broker(node.address).set_request_mode(mode); !done) {
       return fail(done.error());

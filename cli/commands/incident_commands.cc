@@ -88,12 +88,11 @@ void print_transactions(Context& context, const std::vector<TransactionRow>& row
 
 Outcome list_transactions(Context& context, const TransactionOptions& options) {
   const auto masters =
-      options.topic.empty() ? context.masters() : context.masters_of(options.topic);
-  if (!masters) return std::unexpected(masters.error());
+      GANTRY_TRY(options.topic.empty() ? context.masters() : context.masters_of(options.topic));
   std::multimap<std::int64_t, TransactionRow> by_time;
   std::int64_t total = 0;
   UnsupportedSets unsupported;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     const auto list =
         client::open_transactions(context.broker(node.address), {options.topic, options.count_max});
     if (!list && unsupported.note(node, list.error())) continue;
@@ -102,7 +101,7 @@ Outcome list_transactions(Context& context, const TransactionOptions& options) {
     for (const auto& open : list->oldest)
       by_time.emplace(open.stored_ms, TransactionRow{node.name, open});
   }
-  GANTRY_TRY(unsupported.report(context, masters->size(), "open transactions"));
+  GANTRY_TRY(unsupported.report(context, masters.size(), "open transactions"));
   std::vector<TransactionRow> rows;
   for (auto& [stored_ms, row] : by_time) {
     if (std::ssize(rows) < options.count_max) rows.push_back(std::move(row));
@@ -159,22 +158,19 @@ std::expected<std::vector<BrokerNode>, Failure> masters_with_trend(Context& cont
                                                                    const TrendOptions& options) {
   if (!options.topic.empty()) return context.masters_of(options.topic);
   if (options.group.empty()) return context.masters();
-  const auto group = find_group(context, options.group);
-  if (!group) return std::unexpected(group.error());
-  return group->brokers;
+  const auto group = GANTRY_TRY(find_group(context, options.group));
+  return group.brokers;
 }
 
 // Followers are asked too, because they serve pulls and may have led earlier in the hour.
 Outcome show_trends(Context& context, const TrendOptions& options) {
-  const auto masters = masters_with_trend(context, options);
-  if (!masters) return std::unexpected(masters.error());
-  const auto members = context.brokers();
-  if (!members) return std::unexpected(members.error());
+  const auto masters = GANTRY_TRY(masters_with_trend(context, options));
+  const auto members = GANTRY_TRY(context.brokers());
   std::map<std::int64_t, SummedPoint> points;
   UnsupportedSets unsupported;
   std::set<std::string> counted;
-  for (const BrokerNode& node : *members) {
-    if (std::ranges::find(*masters, node.name, &BrokerNode::name) == masters->end()) continue;
+  for (const BrokerNode& node : members) {
+    if (std::ranges::find(masters, node.name, &BrokerNode::name) == masters.end()) continue;
     const auto trend = client::trend(context.broker(node.address), {options.topic, options.group});
     if (!trend) {
       if (!node.master()) {
@@ -197,8 +193,8 @@ Outcome show_trends(Context& context, const TrendOptions& options) {
       if (point.lag) sum.lag_by_set.emplace(node.name, *point.lag);
     }
   }
-  GANTRY_TRY(unsupported.report(context, masters->size(), "trends"));
-  print_trends(context, points, masters->size());
+  GANTRY_TRY(unsupported.report(context, masters.size(), "trends"));
+  print_trends(context, points, masters.size());
   return {};
 }
 

@@ -41,21 +41,20 @@ std::expected<std::set<LetterPlace>, Failure> parse_letters(
 
 std::expected<LetterRanges, Failure> select_letters(Context& context,
                                                     const ResendOptions& options) {
-  auto places = parse_letters(options.letters);
-  if (!places) return std::unexpected(places.error());
+  auto places = GANTRY_TRY(parse_letters(options.letters));
   const auto queues = letter_queues(context, options.group, options.queue);
   if (!queues) return queues;
   if (queues->size() > 1 && (!options.offsets.empty() || options.from > 0 || options.count_max > 0))
     return which_queue(*queues);
   LetterRanges ranges;
   for (LetterQueue queue : *queues) {
-    for (const std::int64_t offset : options.offsets) places->emplace(queue.name(), offset);
+    for (const std::int64_t offset : options.offsets) places.emplace(queue.name(), offset);
     queue.begin = std::max(queue.begin, options.from);
-    if (!places->empty() || queue.begin >= queue.end) continue;
+    if (!places.empty() || queue.begin >= queue.end) continue;
     if (options.count_max > 0) queue.end = std::min(queue.end, queue.begin + options.count_max);
     ranges.push_back(std::move(queue));
   }
-  for (const auto& [name, offset] : *places) {
+  for (const auto& [name, offset] : places) {
     const auto queue = std::ranges::find(*queues, name, &LetterQueue::name);
     if (queue == queues->end() || offset < queue->begin || offset >= queue->end) {
       return fail(ExitCode::kNotFound, Cause::kNoMessage,
@@ -169,19 +168,18 @@ Outcome resend_ranges(Context& context, const ResendOptions& options, std::span<
 Outcome resend_to_group(Context& context, const ResendOptions& options) {
   if (!options.topic.empty()) return bad_usage("--group-only excludes --topic");
   // The selection is fixed first, so that messages that fail again are not resent in a loop.
-  auto ranges = select_letters(context, options);
-  if (!ranges) return std::unexpected(ranges.error());
+  auto ranges = GANTRY_TRY(select_letters(context, options));
   ResendReport report;
-  for (const LetterQueue& range : *ranges) report.selected += range.end - range.begin;
+  for (const LetterQueue& range : ranges) report.selected += range.end - range.begin;
   GANTRY_TRY(confirm(
       context, options.yes,
       fmt::format("Resend {} dead letter{} to group {} only?", format_count(report.selected),
                   report.selected == 1 ? "" : "s", options.group)));
-  auto outcome = resend_ranges(context, options, *ranges, report);
+  auto outcome = resend_ranges(context, options, ranges, report);
   if (context.options.json) {
-    const std::string queue = ranges->front().name();
+    const std::string queue = ranges.front().name();
     print_json(context, {{"group", options.group},
-                         {"queue", queue == ranges->back().name() ? queue : ""},
+                         {"queue", queue == ranges.back().name() ? queue : ""},
                          {"sent", report.sent_list},
                          {"refused", report.refused_list}});
   } else if (outcome) {

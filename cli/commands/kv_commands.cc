@@ -52,14 +52,13 @@ std::expected<KvResponses, Failure> ask_name_servers(Context& context,
 // Shows one key, or the whole namespace if the key is empty.
 Outcome show_kv(Context& context, const KvOptions& options) {
   const bool lists = options.key.empty();
-  const auto responses = ask_name_servers(
+  const auto responses = GANTRY_TRY(ask_name_servers(
       context, lists ? make_request(protocol::RequestCode::kGetKvListByNamespace,
                                     protocol::KvListHeader{options.name_space})
                      : make_request(protocol::RequestCode::kGetKvConfig,
-                                    protocol::KvKeyHeader{options.name_space, options.key}));
-  if (!responses) return std::unexpected(responses.error());
+                                    protocol::KvKeyHeader{options.name_space, options.key})));
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> holders;
-  for (const auto& [address, answer] : responses->by_address) {
+  for (const auto& [address, answer] : responses.by_address) {
     if (client::has_code(answer, protocol::ResponseCode::kQueryNotFound)) continue;
     if (!lists) {
       holders[{options.key, std::string(answer.find("value").value_or(""))}].push_back(address);
@@ -69,7 +68,7 @@ Outcome show_kv(Context& context, const KvOptions& options) {
     if (!body) return fail(body.error());
     for (const auto& [key, value] : body->table) holders[{key, value}].push_back(address);
   }
-  for (const Error& error : responses->errors) context.warn(error.message);
+  for (const Error& error : responses.errors) context.warn(error.message);
   if (holders.empty() && !lists) {
     return fail(ExitCode::kNotFound, Cause::kNotFound,
                 fmt::format("namespace {} has no key {}", options.name_space, options.key),
@@ -79,7 +78,7 @@ Outcome show_kv(Context& context, const KvOptions& options) {
   Table table({{"KEY"}, {"VALUE"}, {"NAMESERVERS"}});
   bool agree = true;
   for (const auto& [entry, addresses] : holders) {
-    agree = agree && addresses.size() == responses->by_address.size();
+    agree = agree && addresses.size() == responses.by_address.size();
     entries.push_back({{"key", entry.first}, {"value", entry.second}, {"nameServers", addresses}});
     table.add({entry.first, entry.second, fmt::format("{}", fmt::join(addresses, ", "))});
   }
@@ -97,10 +96,9 @@ Outcome change_kv(Context& context, const KvOptions& options, const protocol::Co
                   std::string_view verb) {
   if (!is_utf8(options.name_space) || !is_utf8(options.key) || !is_utf8(options.value))
     return bad_usage("a namespace, key or value must be UTF-8");
-  const auto responses = ask_name_servers(context, request);
-  if (!responses) return std::unexpected(responses.error());
+  const auto responses = GANTRY_TRY(ask_name_servers(context, request));
   std::vector<std::string> changed;
-  for (const auto& [address, answer] : responses->by_address) changed.push_back(address);
+  for (const auto& [address, answer] : responses.by_address) changed.push_back(address);
   if (context.options.json) {
     print_json(context,
                {{"namespace", options.name_space}, {"key", options.key}, {"nameServers", changed}});
@@ -108,8 +106,8 @@ Outcome change_kv(Context& context, const KvOptions& options, const protocol::Co
     context.env.out << fmt::format("Key {} of namespace {} is {} on {}.\n", options.key,
                                    options.name_space, verb, fmt::join(changed, ", "));
   }
-  if (responses->errors.empty()) return {};
-  for (const Error& error : responses->errors) context.warn(error.message);
+  if (responses.errors.empty()) return {};
+  for (const Error& error : responses.errors) context.warn(error.message);
   return fail(ExitCode::kFailed, Cause::kPartlyDone, "not all NameServers confirmed the change",
               "NameServers do not copy entries from each other. Repeat the command later.");
 }

@@ -23,12 +23,11 @@ struct LiteOptions {
 };
 
 Outcome describe_lite(Context& context, const LiteOptions& options) {
-  const auto masters = context.masters_of(options.topic);
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters_of(options.topic));
   Json list = Json::array();
   Table table(
       {{"BROKER"}, {"FIRST", Align::kRight}, {"END", Align::kRight}, {"NEWEST"}, {"SUBSCRIBERS"}});
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     const auto info = context.broker(node.address).lite_topic(options.topic, options.lite);
     if (!info) return fail(info.error());
     if (!info->here && info->subscribers.empty()) continue;
@@ -78,23 +77,21 @@ struct BrokerLag {
 Result<protocol::LiteGroupInfo> ask_lite_lag(client::Broker broker, const LagOptions& options) {
   const protocol::LiteGroupHeader header{
       .group = options.group, .lite = {}, .count_max = options.top};
-  const auto response = broker.ask(
-      make_request(protocol::RequestCode::kGetLiteGroupInfo, header).with("gantryLag", "true"));
-  if (!response) return std::unexpected(response.error());
-  return protocol::LiteGroupInfo::from_json(response->body);
+  const auto response = GANTRY_TRY(broker.ask(
+      make_request(protocol::RequestCode::kGetLiteGroupInfo, header).with("gantryLag", "true")));
+  return protocol::LiteGroupInfo::from_json(response.body);
 }
 
 Outcome show_lite_lag(Context& context, const LagOptions& options) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters());
   std::int64_t total = 0;
   std::string topic;
   std::vector<BrokerLag> most;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     auto info = ask_lite_lag(context.broker(node.address), options);
     // Only the sets of the group's topic need to have the group.
     if (!info && info.error().code == ErrorCode::kNotFound &&
-        (!topic.empty() || &node != &masters->back()))
+        (!topic.empty() || &node != &masters.back()))
       continue;
     if (!info) return fail(info.error());
     topic = info->topic;

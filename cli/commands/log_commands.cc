@@ -132,18 +132,17 @@ std::string verify_text(const OfflineLog& log, const ScanResult& result) {
 }
 
 Outcome verify(Context& context, const LogOptions& options) {
-  const auto log = open_log(context, options);
-  if (!log) return std::unexpected(log.error());
-  auto result = scan(context, **log, options, {});
+  const auto log = GANTRY_TRY(open_log(context, options));
+  auto result = scan(context, *log, options, {});
   if (!result) return fail(ExitCode::kFailed, cause_of(result.error()), result.error().message);
-  if ((*log)->live_end()) {  // its last record may be half written
+  if (log->live_end()) {  // its last record may be half written
     result->garbage_behind_end = false;
     result->end_reason.clear();
   }
   if (context.options.json) {
-    print_json(context, verify_json(**log, *result));
+    print_json(context, verify_json(*log, *result));
   } else {
-    context.env.out << verify_text(**log, *result);
+    context.env.out << verify_text(*log, *result);
   }
   context.env.out << std::flush;
   if (!result->damaged.empty()) {
@@ -238,10 +237,9 @@ class Dump {
 };
 
 Outcome dump(Context& context, const LogOptions& options) {
-  const auto log = open_log(context, options);
-  if (!log) return std::unexpected(log.error());
+  const auto log = GANTRY_TRY(open_log(context, options));
   Dump output(context, options);
-  const auto result = scan(context, **log, options, [&](const RecordView& record) -> Result<void> {
+  const auto result = scan(context, *log, options, [&](const RecordView& record) -> Result<void> {
     if (output.full()) return make_error(ErrorCode::kBusy, "enough");
     output.show(record);
     return {};

@@ -49,13 +49,12 @@ std::expected<std::optional<Message>, Failure> get_by_offset_id(Context& context
   if (!decoded) return std::nullopt;
   const std::string id = protocol::message_id(decoded->host, decoded->position);
   const std::string address = decoded->host.text();
-  auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
-  const bool known = std::ranges::find(*nodes, address, &BrokerNode::address) != nodes->end();
-  std::erase_if(*nodes, [&](const BrokerNode& node) {
+  auto nodes = GANTRY_TRY(context.brokers());
+  const bool known = std::ranges::find(nodes, address, &BrokerNode::address) != nodes.end();
+  std::erase_if(nodes, [&](const BrokerNode& node) {
     return known ? node.address != address : !node.master();
   });
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     auto message = context.broker(node.address).message_at(decoded->position.v, options.topic);
     if (message && (known || message->offset_message_id == id)) return std::move(*message);
     if (!message && message.error().code != ErrorCode::kNotFound) return fail(message.error());
@@ -76,18 +75,16 @@ std::unexpected<Failure> message_not_found(const GetOptions& options) {
 }
 
 std::expected<Message, Failure> get_by_id(Context& context, const GetOptions& options) {
-  auto direct = get_by_offset_id(context, options);
-  if (!direct) return std::unexpected(direct.error());
-  if (*direct) return std::move(**direct);
+  auto direct = GANTRY_TRY(get_by_offset_id(context, options));
+  if (direct) return std::move(*direct);
   if (options.topic.empty()) return message_not_found(options);
   Broker::Query query;
   query.topic = options.topic;
   query.by = Broker::Query::By::kUniqueId;
   query.value = options.id;
-  auto found = query_brokers(context, query);
-  if (!found) return std::unexpected(found.error());
-  if (found->empty()) return message_not_found(options);
-  return std::move(found->front());
+  auto found = GANTRY_TRY(query_brokers(context, query));
+  if (found.empty()) return message_not_found(options);
+  return std::move(found.front());
 }
 
 std::expected<Message, Failure> get_by_place(Context& context, const GetOptions& options) {
@@ -97,9 +94,8 @@ std::expected<Message, Failure> get_by_place(Context& context, const GetOptions&
   }
   const auto name = parse_queue_name(options.queue);
   if (!name) return bad_usage(name.error().message);
-  const auto route = context.route(options.topic);
-  if (!route) return std::unexpected(route.error());
-  for (const client::QueueAddress& queue : client::readable_queues(options.topic, *route)) {
+  const auto route = GANTRY_TRY(context.route(options.topic));
+  for (const client::QueueAddress& queue : client::readable_queues(options.topic, route)) {
     if (queue.queue.broker_name != name->broker || queue.queue.queue_id != name->id) continue;
     auto message = context.broker(queue.address).message_of_queue(queue.queue, options.offset);
     if (!message) return fail(message.error());
@@ -112,14 +108,13 @@ std::expected<Message, Failure> get_by_place(Context& context, const GetOptions&
 
 Outcome get_message(Context& context, const GetOptions& options) {
   const auto message =
-      options.id.empty() ? get_by_place(context, options) : get_by_id(context, options);
-  if (!message) return std::unexpected(message.error());
+      GANTRY_TRY(options.id.empty() ? get_by_place(context, options) : get_by_id(context, options));
   if (options.body_only) {
-    context.env.body_out() << message->body;
+    context.env.body_out() << message.body;
   } else if (context.options.json) {
-    print_json(context, message_json(*message, context.options.body_bytes_max));
+    print_json(context, message_json(message, context.options.body_bytes_max));
   } else {
-    context.env.out << message_details(*message);
+    context.env.out << message_details(message);
   }
   return {};
 }
@@ -148,16 +143,15 @@ Outcome query_messages(Context& context, const QueryOptions& options) {
     if (!to) return bad_usage("--to: " + to.error().message);
     query.to_ms = *to;
   }
-  const auto found = query_brokers(context, query);
-  if (!found) return std::unexpected(found.error());
-  if (found->empty()) {
+  const auto found = GANTRY_TRY(query_brokers(context, query));
+  if (found.empty()) {
     return fail(ExitCode::kNotFound, Cause::kNoMessage,
                 fmt::format("topic {} has no message with {} {}", options.topic, what, query.value),
                 "Keys and tags are case-sensitive. Try another time range with --from and --to.");
   }
   if (context.options.json) {
     Json list = Json::array();
-    for (const Message& message : *found) {
+    for (const Message& message : found) {
       list.push_back(message_json(message, context.options.body_bytes_max));
     }
     print_json(context, {{"topic", options.topic}, {what, query.value}, {"messages", list}});
@@ -171,7 +165,7 @@ Outcome query_messages(Context& context, const QueryOptions& options) {
                {"TAG"},
                {"KEYS"},
                {"BYTES", Align::kRight}});
-  for (const Message& message : *found) {
+  for (const Message& message : found) {
     table.add({std::string(message.id()), std::to_string(message.queue_id),
                std::to_string(message.queue_offset), format_time(message.store_timestamp_ms),
                message.store_host, std::string(message.tag()), std::string(message.keys()),

@@ -27,9 +27,8 @@ std::string without_slash(std::string path) {
 // The size of the log's files, which all have the same; nullopt when there is none.
 Result<std::optional<std::int64_t>> log_file_bytes(io::FileSystem& fs,
                                                    const std::string& directory) {
-  const auto entries = fs.list(directory);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(fs.list(directory));
+  for (const io::DirectoryEntry& entry : entries) {
     if (!entry.is_directory && replog::parse_position_file_name(entry.name)) return entry.size;
   }
   return std::nullopt;
@@ -50,9 +49,8 @@ Result<std::vector<io::DirectoryEntry>> ReadOnlyFileSystem::list(const std::stri
 Result<bool> ReadOnlyFileSystem::exists(const std::string& path) { return files_.exists(path); }
 
 Result<void> ReadOnlyFileSystem::create_directories(const std::string& path) {
-  const auto there = files_.exists(path);
-  if (!there) return std::unexpected(there.error());
-  if (*there) return {};
+  const auto there = GANTRY_TRY(files_.exists(path));
+  if (there) return {};
   return make_error(ErrorCode::kNotFound, fmt::format("there is no directory {}", path));
 }
 
@@ -80,44 +78,36 @@ OfflineLog::OfflineLog() : fs_(io::posix_file_system()) {}
 Result<std::unique_ptr<OfflineLog>> OfflineLog::open(const std::string& directory, bool live) {
   std::unique_ptr<OfflineLog> self(new OfflineLog);
   std::string root = without_slash(directory);
-  const auto there = self->fs_.exists(root);
-  if (!there) return std::unexpected(there.error());
-  if (!*there) {
+  const auto there = GANTRY_TRY(self->fs_.exists(root));
+  if (!there) {
     return make_error(ErrorCode::kNotFound, fmt::format("there is no directory {}", root));
   }
   std::string log_directory = root + "/commitlog";
-  const auto nested = self->fs_.exists(log_directory);
-  if (!nested) return std::unexpected(nested.error());
-  if (!*nested) {
+  const auto nested = GANTRY_TRY(self->fs_.exists(log_directory));
+  if (!nested) {
     log_directory = root;
     root = io::parent_directory(root);
   }
-  const auto file_bytes = log_file_bytes(self->fs_, log_directory);
-  if (!file_bytes) return std::unexpected(file_bytes.error());
-  if (!*file_bytes) {
+  const auto file_bytes = GANTRY_TRY(log_file_bytes(self->fs_, log_directory));
+  if (!file_bytes) {
     return make_error(ErrorCode::kNotFound,
                       fmt::format("{} holds no CommitLog files (20 digits)", log_directory));
   }
   GANTRY_TRY(self->lock(root, live));
-  auto log = replog::LogFiles::open(self->fs_, {log_directory, **file_bytes});
-  if (!log) return std::unexpected(std::move(log).error());
-  self->log_ = std::move(*log);
+  self->log_ = GANTRY_TRY(replog::LogFiles::open(self->fs_, {log_directory, *file_bytes}));
   for (const std::string& path : self->fs_.left_alone()) {
     self->remarks_.push_back(fmt::format("{} is shorter than a full file and is skipped", path));
   }
   if (self->live_end_) {
-    const auto end = self->end_of_written();
-    if (!end) return std::unexpected(end.error());
-    self->live_end_ = *end;
+    self->live_end_ = GANTRY_TRY(self->end_of_written());
   }
   self->load_epochs(root + "/raft");
   return self;
 }
 
 Result<void> OfflineLog::lock(const std::string& root, bool live) {
-  const auto used_before = fs_.exists(root + "/lock");
-  if (!used_before) return std::unexpected(used_before.error());
-  if (!*used_before) return {};  // a copy: no broker can be using it
+  const auto used_before = GANTRY_TRY(fs_.exists(root + "/lock"));
+  if (!used_before) return {};  // a copy: no broker can be using it
   auto lock = io::DirectoryLock::acquire(root);
   if (lock) {
     lock_ = std::move(*lock);
@@ -144,9 +134,8 @@ Result<LogPosition> OfflineLog::end_of_written() const {
   for (LogPosition end = log_->end(); end > log_->begin();) {
     const LogPosition from = std::max(end - kPieceBytes, log_->file_start(end - 1));
     piece.resize(static_cast<std::size_t>(end - from));
-    const auto read = log_->read(from, piece);
-    if (!read) return std::unexpected(read.error());
-    piece.resize(*read);
+    const auto read = GANTRY_TRY(log_->read(from, piece));
+    piece.resize(read);
     if (!zeros.starts_with(piece))
       return from + static_cast<std::int64_t>(piece.find_last_not_of('\0') + 1);
     end = from;

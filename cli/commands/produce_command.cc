@@ -314,11 +314,9 @@ Outcome produce(Context& context, const ProduceOptions& options) {
   if (options.whole_input && !options.bodies.empty()) {
     return bad_usage("--whole-input reads the body from stdin, so give no BODY argument");
   }
-  auto message = message_template(context, options);
-  if (!message) return std::unexpected(message.error());
+  auto message = GANTRY_TRY(message_template(context, options));
   // Before stdin is read: a topic that does not exist is the most common mistake.
-  if (const auto route = context.route(options.topic); !route)
-    return std::unexpected(route.error());
+  GANTRY_TRY(context.route(options.topic));
   Producer producer(context.connections(), **context.name_server(),
                     producer_options(context, options), context.env.clock);
   Bodies bodies(context, options);
@@ -328,13 +326,13 @@ Outcome produce(Context& context, const ProduceOptions& options) {
   Reporter reporter(context, options);
   const auto begin = steady_clock::now();
   Outcome outcome;
-  while (bodies.next(message->body)) {
+  while (bodies.next(message.body)) {
     if (!keep_send_rate(context, options.rate, begin, reporter.count())) break;
     if (!options.key_separator.empty()) {
-      message->keys = options.keys;
-      split_key(options.key_separator, *message);
+      message.keys = options.keys;
+      split_key(options.key_separator, message);
     }
-    const auto sent = send_patiently(context, producer, *message, options.retry);
+    const auto sent = send_patiently(context, producer, message, options.retry);
     if (!sent) {
       outcome = fail(Error{sent.error().code, fmt::format("message {}: {}", reporter.count() + 1,
                                                           sent.error().message)});

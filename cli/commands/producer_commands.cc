@@ -19,15 +19,13 @@ namespace gantry::cli {
 namespace {
 
 Result<protocol::ProducerTableInfo> producers_at(client::Broker broker) {
-  const auto answer =
-      broker.ask(protocol::Command::request(to_int(protocol::RequestCode::kGetAllProducerInfo)));
-  if (!answer) return std::unexpected(answer.error());
-  return protocol::ProducerTableInfo::from_json(answer->body);
+  const auto answer = GANTRY_TRY(
+      broker.ask(protocol::Command::request(to_int(protocol::RequestCode::kGetAllProducerInfo))));
+  return protocol::ProducerTableInfo::from_json(answer.body);
 }
 
 Outcome list_producers(Context& context, const BrokerFilter& filter) {
-  const auto leaders = context.masters(filter);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(context.masters(filter));
   Json list = Json::array();
   Table table({{"GROUP"},
                {"CLIENT"},
@@ -37,7 +35,7 @@ Outcome list_producers(Context& context, const BrokerFilter& filter) {
                {"BROKER"},
                {"LAST HEARTBEAT"}});
   std::vector<Error> errors;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     const auto groups = producers_at(context.broker(leader.address));
     if (!groups) {
       errors.push_back(groups.error());
@@ -60,7 +58,7 @@ Outcome list_producers(Context& context, const BrokerFilter& filter) {
       }
     }
   }
-  if (errors.size() == leaders->size()) return fail_with_all(context, errors);
+  if (errors.size() == leaders.size()) return fail_with_all(context, errors);
   if (context.options.json) {
     print_json(context, {{"producers", list}});
   } else {

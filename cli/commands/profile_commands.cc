@@ -22,24 +22,23 @@ struct ProfileOptions {
 };
 
 Outcome list_profiles(Context& context) {
-  const auto profiles = load_profiles(context.env);
-  if (!profiles) return std::unexpected(profiles.error());
+  const auto profiles = GANTRY_TRY(load_profiles(context.env));
   Json list = Json::array();
   Table table(
       {{"CURRENT"}, {"PROFILE"}, {"NAMESERVERS"}, {"USER"}, {"PASSWORD"}, {"TLS"}, {"TLS NAME"}});
-  for (const auto& [name, profile] : profiles->by_name) {
+  for (const auto& [name, profile] : profiles.by_name) {
     list.push_back({{"name", name},
                     {"namesrv", profile.namesrv},
                     {"user", profile.user},
                     {"hasPassword", !profile.password.empty()},
                     {"tls", profile.tls},
                     {"tlsName", profile.tls_name}});
-    table.add({name == profiles->current ? "*" : "", name, profile.namesrv, profile.user,
+    table.add({name == profiles.current ? "*" : "", name, profile.namesrv, profile.user,
                profile.password.empty() ? "" : "stored", profile.tls, profile.tls_name});
   }
   if (context.options.json) {
     print_json(context,
-               {{"file", profiles->path}, {"current", profiles->current}, {"profiles", list}});
+               {{"file", profiles.path}, {"current", profiles.current}, {"profiles", list}});
   } else if (list.empty()) {
     context.env.out
         << "There are no profiles. Add one with: gantry profile set NAME --namesrv ADDR\n";

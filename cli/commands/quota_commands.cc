@@ -65,8 +65,7 @@ std::expected<std::vector<BrokerNode>, Failure> sets_for_quota(Context& context,
     });
     if (leaders->empty()) return topic_not_found(quota.name);
   } else if (quota.kind == "group") {
-    if (const auto group = find_group(context, quota.name); !group)
-      return std::unexpected(group.error());
+    GANTRY_TRY(find_group(context, quota.name));
   } else {
     const auto users = context.broker(leaders->front().address).users();
     if (!users) return fail(users.error());
@@ -109,34 +108,31 @@ Result<std::int64_t> count_shares(Context& context, const QuotaSpec& quota,
 }
 
 Outcome set_quota(Context& context, const QuotaOptions& options) {
-  auto wanted = quota_subject(options);
-  if (!wanted) return std::unexpected(wanted.error());
+  auto wanted = GANTRY_TRY(quota_subject(options));
   if (std::ranges::all_of(options.limits, &std::string::empty))
     return bad_usage("expected a limit, such as --send-rate 100");
   for (std::size_t i = 0; i < kQuotaLimits.size(); ++i) {
     if (options.limits[i].empty() || options.limits[i] == "none") continue;
-    const auto value = parse_limit(kQuotaLimits[i], options.limits[i]);
-    if (!value) return std::unexpected(value.error());
-    wanted->limits.emplace(kQuotaLimits[i].name, *value);
+    const auto value = GANTRY_TRY(parse_limit(kQuotaLimits[i], options.limits[i]));
+    wanted.limits.emplace(kQuotaLimits[i].name, value);
   }
-  if (const auto valid = protocol::Quota::of(*wanted); !valid)
+  if (const auto valid = protocol::Quota::of(wanted); !valid)
     return bad_usage(valid.error().message);
-  const auto leaders = sets_for_quota(context, *wanted, options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
-  const auto shares = options.is_total ? count_shares(context, *wanted, *leaders) : 1;
+  const auto leaders = GANTRY_TRY(sets_for_quota(context, wanted, options.sets));
+  const auto shares = options.is_total ? count_shares(context, wanted, leaders) : 1;
   if (!shares) return fail(shares.error());
   Json changed = Json::array();
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
     const auto list = broker.quotas();
     if (!list) return fail(list.error());
-    const QuotaSpec* const known = list->find(wanted->kind, wanted->name);
-    QuotaSpec quota = known != nullptr ? *known : *wanted;
+    const QuotaSpec* const known = list->find(wanted.kind, wanted.name);
+    QuotaSpec quota = known != nullptr ? *known : wanted;
     for (std::size_t i = 0; i < kQuotaLimits.size(); ++i) {
       const std::string name(kQuotaLimits[i].name);
       if (options.limits[i] == "none") quota.limits.erase(name);
-      const auto value = wanted->limits.find(name);
-      if (value == wanted->limits.end()) continue;
+      const auto value = wanted.limits.find(name);
+      if (value == wanted.limits.end()) continue;
       // Connections, topics and groups are on every broker set, so only rates are divided.
       quota.limits[name] =
           i < protocol::kQuotaRates ? (value->second + *shares - 1) / *shares : value->second;
@@ -153,12 +149,11 @@ Outcome set_quota(Context& context, const QuotaOptions& options) {
 }
 
 Outcome list_quotas(Context& context, const QuotaOptions& options) {
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
   Table table({{"KIND"}, {"NAME"}, {"BROKER"}, {"LIMITS"}});
   Json quotas = Json::array(), throttled = Json::array();
   std::string notes;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     const auto list = context.broker(leader.address).quotas();
     if (!list) return fail(list.error());
     for (const QuotaSpec& quota : list->quotas) {
@@ -182,29 +177,27 @@ Outcome list_quotas(Context& context, const QuotaOptions& options) {
 }
 
 Outcome delete_quota(Context& context, const QuotaOptions& options) {
-  const auto subject = quota_subject(options);
-  if (!subject) return std::unexpected(subject.error());
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto subject = GANTRY_TRY(quota_subject(options));
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
   bool was_there = false;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
     const auto list = broker.quotas();
     if (!list) return fail(list.error());
-    if (list->find(subject->kind, subject->name) == nullptr) continue;
-    if (const auto done = broker.set_quota(*subject); !done) return fail(done.error());
+    if (list->find(subject.kind, subject.name) == nullptr) continue;
+    if (const auto done = broker.set_quota(subject); !done) return fail(done.error());
     was_there = true;
   }
   if (!was_there) {
     return fail(ExitCode::kNotFound, Cause::kBadSettings,
-                fmt::format("{} {} has no quota", subject->kind, subject->name),
+                fmt::format("{} {} has no quota", subject.kind, subject.name),
                 "`gantry quota list` shows all quotas.");
   }
   if (context.options.json) {
-    print_json(context, {{"kind", subject->kind}, {"name", subject->name}, {"deleted", true}});
+    print_json(context, {{"kind", subject.kind}, {"name", subject.name}, {"deleted", true}});
   } else {
-    context.env.out << printable(fmt::format("The quota of {} {} is deleted.", subject->kind,
-                                             subject->name))
+    context.env.out << printable(fmt::format("The quota of {} {} is deleted.", subject.kind,
+                                             subject.name))
                     << '\n';
   }
   return {};

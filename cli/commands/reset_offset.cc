@@ -175,29 +175,25 @@ void show(Context& context, const ResetOptions& options, const std::vector<Chang
 Outcome reset_offset(Context& context, const ResetOptions& options) {
   const auto place = parse_place(options.to, context.env.clock.wall_ms());
   if (!place) return bad_usage(place.error().message);
-  const auto group = find_group(context, options.group);
-  if (!group) return std::unexpected(group.error());
-  const auto route = context.route(options.topic);
-  if (!route) return std::unexpected(route.error());
-  if (const auto bound = group->config.attributes.find("lite.bind.topic");
-      bound != group->config.attributes.end() && bound->second == options.topic) {
+  const auto group = GANTRY_TRY(find_group(context, options.group));
+  const auto route = GANTRY_TRY(context.route(options.topic));
+  if (const auto bound = group.config.attributes.find("lite.bind.topic");
+      bound != group.config.attributes.end() && bound->second == options.topic) {
     context.warn(fmt::format(
         "group {} consumes the lite topics of {}, whose offsets this command does not change",
         options.group, options.topic));
   }
-  const auto queues = chosen_queues(context, *route, options);
-  if (!queues) return std::unexpected(queues.error());
-  auto changes = plan(context, options, *queues, *place);
-  if (!changes) return std::unexpected(changes.error());
+  const auto queues = GANTRY_TRY(chosen_queues(context, route, options));
+  auto changes = GANTRY_TRY(plan(context, options, queues, *place));
   if (!options.dry_run) {
     auto agreed = confirm(
         context, options.yes,
         fmt::format("Reset the offsets of group {} to {} in {} queue{} of topic {}?", options.group,
-                    options.to, changes->size(), changes->size() == 1 ? "" : "s", options.topic));
+                    options.to, changes.size(), changes.size() == 1 ? "" : "s", options.topic));
     if (!agreed) return agreed;
-    if (auto done = apply(context, options, *changes, *place); !done) return done;
+    if (auto done = apply(context, options, changes, *place); !done) return done;
   }
-  show(context, options, *changes);
+  show(context, options, changes);
   return {};
 }
 

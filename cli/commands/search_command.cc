@@ -124,8 +124,7 @@ void print_search(Context& context, const SearchOptions& options, const SearchSt
 }
 
 Outcome search_messages(Context& context, const SearchOptions& options) {
-  const auto query = search_query(options, context.env.clock.wall_ms());
-  if (!query) return std::unexpected(query.error());
+  const auto query = GANTRY_TRY(search_query(options, context.env.clock.wall_ms()));
   auto ranges = decode_search_cursor(options.after, options.identity());
   if (!ranges) {
     return bad_usage(
@@ -134,15 +133,14 @@ Outcome search_messages(Context& context, const SearchOptions& options) {
   }
   SearchState state;
   state.ranges = *std::move(ranges);
-  const auto route = context.route(options.topic);
-  if (!route) return std::unexpected(route.error());
-  const auto queues = client::readable_queues(options.topic, *route);
+  const auto route = GANTRY_TRY(context.route(options.topic));
+  const auto queues = client::readable_queues(options.topic, route);
   if (options.after.empty()) {
-    note_unreadable_queues(*route, state);
+    note_unreadable_queues(route, state);
     if (state.notes.empty()) note_removed_queues(context, queues, state);
-    if (auto planned = plan_search(context, queues, *query, state); !planned) return planned;
+    if (auto planned = plan_search(context, queues, query, state); !planned) return planned;
   }
-  if (auto scanned = scan_ranges(context, queues, *query, state); !scanned) return scanned;
+  if (auto scanned = scan_ranges(context, queues, query, state); !scanned) return scanned;
   std::ranges::stable_sort(
       state.matches, {}, [](const SearchMatch& match) { return match.message.store_timestamp_ms; });
   const std::string cursor = encode_search_cursor(state.ranges, options.identity());
@@ -161,8 +159,8 @@ Outcome search_messages(Context& context, const SearchOptions& options) {
                        {"scannedBytes", state.bytes},
                        {"remaining", state.remaining()},
                        {"budget", options.budget},
-                       {"budgetBytes", query->bytes_max},
-                       {"budgetMs", query->time_max.count()},
+                       {"budgetBytes", query.bytes_max},
+                       {"budgetMs", query.time_max.count()},
                        {"stoppedBy", state.stopped_by},
                        {"next", cursor},
                        {"notes", state.notes}});

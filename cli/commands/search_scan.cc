@@ -49,18 +49,17 @@ class SearchScan {
     const auto answer = context_.connections().call(
         queue.address, client::pull_request(pull, queue.queue, range.next));
     if (!answer) return make_error(answer.error().code, "broker " + answer.error().message);
-    const auto response = client::parse_pull_answer(*answer, "broker " + queue.address);
-    if (!response) return std::unexpected(response.error());
-    if (response->next_offset <= range.next) return not_served(*response, range);
-    if (response->min_offset > range.next) {
+    const auto response = GANTRY_TRY(client::parse_pull_answer(*answer, "broker " + queue.address));
+    if (response.next_offset <= range.next) return not_served(response, range);
+    if (response.min_offset > range.next) {
       state_.notes.push_back(fmt::format(
           "Offsets {} to {} of queue {}:{} were deleted before the search reached them.",
-          range.next, std::min(response->min_offset, range.end) - 1, range.broker, range.queue));
+          range.next, std::min(response.min_offset, range.end) - 1, range.broker, range.queue));
     }
     bool is_cut_short = false;
     const auto count_withheld = [&](std::int64_t until) {
       state_.withheld += std::max<std::int64_t>(
-          0, std::min(until, range.end) - std::max(range.next, response->min_offset));
+          0, std::min(until, range.end) - std::max(range.next, response.min_offset));
     };
     const auto visit = [&](const protocol::RecordView& record) {
       const std::int64_t offset = is_light ? range.next : record.queue_offset.v;
@@ -70,12 +69,10 @@ class SearchScan {
       examine(record, range.broker);
       advance(range, offset + 1);
     };
-    if (const auto read = client::for_each_record(answer->body, visit); !read) {
-      return std::unexpected(read.error());
-    }
+    GANTRY_TRY(client::for_each_record(answer->body, visit));
     if (is_cut_short) return {};
-    count_withheld(response->next_offset);
-    advance(range, response->next_offset);
+    count_withheld(response.next_offset);
+    advance(range, response.next_offset);
     return {};
   }
 

@@ -143,10 +143,9 @@ Result<PendingLevels> pending_levels(client::Broker& broker) {
   for (const auto& [queue, offsets] : stats->offset_table) {
     levels[queue.queue_id] = {offsets.min_offset, offsets.max_offset};
   }
-  const auto info = broker.runtime_info();
-  if (!info) return std::unexpected(info.error());
+  const auto info = GANTRY_TRY(broker.runtime_info());
   constexpr std::string_view kProgress = "scheduleMessageOffset_";  // "next,end"
-  for (const auto& [key, value] : *info) {
+  for (const auto& [key, value] : info) {
     if (!key.starts_with(kProgress)) continue;
     const auto id =
         static_cast<std::int32_t>(leading_number<std::int64_t>(key.substr(kProgress.size())) - 1);
@@ -235,10 +234,9 @@ void print(Context& context, const TimerOptions& options, const Timers& timers,
 }
 
 Outcome list_timers(Context& context, const TimerOptions& options) {
-  const auto masters = context.masters(options.brokers);
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters(options.brokers));
   Timers timers;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     if (auto read = read_levels(context, options, node, timers); !read) return read;
     if (auto read = read_timers(context, options, node, timers); !read) return read;
   }

@@ -50,14 +50,12 @@ Json listed_json(const TopicMap& topics) {
 }
 
 Outcome list_topics(Context& context, bool all, const BrokerFilter& filter) {
-  const auto masters = context.masters(filter);
-  if (!masters) return std::unexpected(masters.error());
-  auto topics = collect_topics(context, *masters);
-  if (!topics) return std::unexpected(topics.error());
-  const std::size_t found = topics->size();
-  if (!all) keep_own_topics(*topics);
+  const auto masters = GANTRY_TRY(context.masters(filter));
+  auto topics = GANTRY_TRY(collect_topics(context, masters));
+  const std::size_t found = topics.size();
+  if (!all) keep_own_topics(topics);
   if (context.options.json) {
-    print_json(context, {{"topics", listed_json(*topics)}});
+    print_json(context, {{"topics", listed_json(topics)}});
     return {};
   }
   Table table({{"TOPIC"},
@@ -66,7 +64,7 @@ Outcome list_topics(Context& context, bool all, const BrokerFilter& filter) {
                {"WRITE QUEUES", Align::kRight},
                {"READ QUEUES", Align::kRight},
                {"BROKERS"}});
-  for (const auto& [name, topic] : *topics) {
+  for (const auto& [name, topic] : topics) {
     std::string brokers;
     int reads = 0;
     int writes = 0;
@@ -83,7 +81,7 @@ Outcome list_topics(Context& context, bool all, const BrokerFilter& filter) {
                brokers});
   }
   context.env.out << table.text();
-  if (const std::size_t hidden = found - topics->size(); hidden > 0) {
+  if (const std::size_t hidden = found - topics.size(); hidden > 0) {
     context.env.out << fmt::format(
         "\n{} system, retry or dead-letter topic{} not shown (--all shows all).\n", hidden,
         hidden == 1 ? "" : "s");
@@ -113,10 +111,9 @@ struct DescribedTopic {
 };
 
 std::expected<DescribedTopic, Failure> describe_topic(Context& context, const std::string& topic) {
-  const auto route = context.route(topic);
-  if (!route) return std::unexpected(route.error());
+  const auto route = GANTRY_TRY(context.route(topic));
   DescribedTopic described;
-  for (const protocol::BrokerData& data : route->broker_datas) {
+  for (const protocol::BrokerData& data : route.broker_datas) {
     const auto address = client::any_address(data);
     if (!address) continue;
     client::Broker broker = context.broker(*address);
@@ -135,8 +132,8 @@ std::expected<DescribedTopic, Failure> describe_topic(Context& context, const st
   }
   for (const auto& [node, config] : described.configs) {
     const auto routed =
-        std::ranges::find(route->queue_datas, node.name, &protocol::QueueData::broker_name);
-    if (routed != route->queue_datas.end() &&
+        std::ranges::find(route.queue_datas, node.name, &protocol::QueueData::broker_name);
+    if (routed != route.queue_datas.end() &&
         (config.perm & ~routed->perm & protocol::kPermWrite) != 0) {
       context.warn(fmt::format(
           "the route to {} is not writable: see brokerPermission, and mqadmin addWritePerm",
@@ -191,10 +188,9 @@ std::string joined(const std::set<std::string, std::less<>>& names) {
 }
 
 Outcome show_topic(Context& context, const std::string& topic) {
-  const auto described = describe_topic(context, topic);
-  if (!described) return std::unexpected(described.error());
+  const auto described = GANTRY_TRY(describe_topic(context, topic));
   if (context.options.json) {
-    print_json(context, described_json(topic, *described));
+    print_json(context, described_json(topic, described));
     return {};
   }
   Table table({{"BROKER"},
@@ -204,7 +200,7 @@ Outcome show_topic(Context& context, const std::string& topic) {
                {"MESSAGES", Align::kRight},
                {"LAST STORED"}});
   std::int64_t messages = 0;
-  for (const auto& [queue, offset] : described->stats.offset_table) {
+  for (const auto& [queue, offset] : described.stats.offset_table) {
     messages += offset.max_offset - offset.min_offset;
     table.add({queue.broker_name, std::to_string(queue.queue_id), std::to_string(offset.min_offset),
                std::to_string(offset.max_offset),
@@ -214,14 +210,13 @@ Outcome show_topic(Context& context, const std::string& topic) {
   Fields fields;
   fields.add("Topic", topic);
   fields.add("Messages", format_count(messages));
-  fields.add("Stored per second", fmt::format("{:.1f}", described->stats.topic_put_tps));
-  fields.add("Groups", joined(described->groups));
-  for (const auto& [node, config] : described->configs) {
+  fields.add("Stored per second", fmt::format("{:.1f}", described.stats.topic_put_tps));
+  fields.add("Groups", joined(described.groups));
+  for (const auto& [node, config] : described.configs) {
     fields.add("On " + node.name, describe_settings(config));
   }
   context.env.out << fields.text() << '\n';
-  if (!described->placement.empty())
-    context.env.out << placement_text(described->placement) << '\n';
+  if (!described.placement.empty()) context.env.out << placement_text(described.placement) << '\n';
   context.env.out << table.text();
   return {};
 }
@@ -235,16 +230,14 @@ struct DeleteOptions {
 };
 
 Outcome delete_topic(Context& context, const DeleteOptions& options) {
-  const auto route = context.route(options.topic);
-  if (!route) return std::unexpected(route.error());
+  GANTRY_TRY(context.route(options.topic));
   if (auto agreed = confirm(context, options.yes,
                             fmt::format("Delete topic {} with all its messages?", options.topic));
       !agreed) {
     return agreed;
   }
-  const auto masters = context.masters({options.cluster, {}});
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
+  const auto masters = GANTRY_TRY(context.masters({options.cluster, {}}));
+  for (const BrokerNode& node : masters) {
     if (auto done = context.broker(node.address).delete_topic(options.topic); !done) {
       return fail(done.error());
     }
@@ -266,14 +259,13 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
 }
 
 Outcome purge_topic(Context& context, const DeleteOptions& options) {
-  const auto masters = context.masters_of(options.topic);
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters_of(options.topic));
   if (auto agreed = confirm(context, options.yes,
                             fmt::format("Delete all messages of topic {}?", options.topic));
       !agreed) {
     return agreed;
   }
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     if (auto done = context.broker(node.address).purge_topic(options.topic); !done) {
       return fail(done.error());
     }

@@ -27,13 +27,11 @@ struct PlaceOptions {
 // The sets of the topic's cluster. A set that is down stays in the result once it has been there.
 Outcome find_leaders(Context& context, const std::string& topic,
                      std::vector<client::SetLeader>& leaders) {
-  const auto route = context.route(topic);
-  if (!route) return std::unexpected(route.error());
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto route = GANTRY_TRY(context.route(topic));
+  const auto nodes = GANTRY_TRY(context.brokers());
   for (client::SetLeader& set : leaders) set.leader.clear();
-  for (const BrokerNode& node : *nodes) {
-    if (std::ranges::count(route->broker_datas, node.cluster, &protocol::BrokerData::cluster) == 0)
+  for (const BrokerNode& node : nodes) {
+    if (std::ranges::count(route.broker_datas, node.cluster, &protocol::BrokerData::cluster) == 0)
       continue;
     auto set = std::ranges::find(leaders, node.name, &client::SetLeader::name);
     if (set == leaders.end()) set = leaders.insert(set, {node.name});
@@ -149,8 +147,7 @@ Outcome place_topic(Context& context, const PlaceOptions& options) {
 std::expected<std::vector<client::PlacedPart>, Failure> read_placement(Context& context,
                                                                        const std::string& topic) {
   std::vector<client::SetLeader> sets;
-  if (auto found = find_leaders(context, topic, sets); !found)
-    return std::unexpected(found.error());
+  GANTRY_TRY(find_leaders(context, topic, sets));
   client::TopicPlacer placer(context.connections(), context.env.clock, {.dry_run = true});
   placer.read(sets);
   const client::Names wanted = placer.sets_in(topic, {Placement::kJoining, Placement::kOpen});

@@ -53,14 +53,12 @@ std::vector<HiddenMessages> hidden_by(const protocol::TopicConfig& before,
 
 Result<protocol::MessageQueueMap<std::int64_t>> slowest_offsets(client::Broker& broker,
                                                                 const std::string& topic) {
-  const auto groups = broker.groups_of_topic(topic);
-  if (!groups) return std::unexpected(groups.error());
+  const auto groups = GANTRY_TRY(broker.groups_of_topic(topic));
   protocol::MessageQueueMap<std::int64_t> slowest;
-  for (const std::string& group : *groups) {
+  for (const std::string& group : groups) {
     if (is_system_group(group)) continue;
-    const auto stats = broker.consume_stats(group, topic);
-    if (!stats) return std::unexpected(stats.error());
-    for (const auto& [queue, offsets] : stats->offset_table) {
+    const auto stats = GANTRY_TRY(broker.consume_stats(group, topic));
+    for (const auto& [queue, offsets] : stats.offset_table) {
       std::int64_t& offset = slowest.try_emplace(queue, offsets.consumer_offset).first->second;
       offset = std::min(offset, offsets.consumer_offset);
     }
@@ -71,18 +69,15 @@ Result<protocol::MessageQueueMap<std::int64_t>> slowest_offsets(client::Broker& 
 Result<std::int64_t> count_unread(client::Broker& broker, const std::string& set,
                                   const protocol::TopicConfig& topic,
                                   const HiddenMessages& hidden) {
-  auto slowest = slowest_offsets(broker, topic.topic_name);
-  if (!slowest) return std::unexpected(slowest.error());
+  auto slowest = GANTRY_TRY(slowest_offsets(broker, topic.topic_name));
   std::int64_t unread = 0;
   for (std::int32_t id = hidden.first_queue; id < topic.read_queue_nums; ++id) {
     const protocol::MessageQueue queue{topic.topic_name, set, id};
-    const auto begin = broker.min_offset(queue);
-    if (!begin) return std::unexpected(begin.error());
-    const auto end = hidden.stored_before_ms
-                         ? broker.offset_by_time(queue, *hidden.stored_before_ms)
-                         : broker.max_offset(queue);
-    if (!end) return std::unexpected(end.error());
-    unread += std::max<std::int64_t>(0, *end - std::max(*begin, (*slowest)[queue]));
+    const auto begin = GANTRY_TRY(broker.min_offset(queue));
+    const auto end =
+        GANTRY_TRY(hidden.stored_before_ms ? broker.offset_by_time(queue, *hidden.stored_before_ms)
+                                           : broker.max_offset(queue));
+    unread += std::max<std::int64_t>(0, end - std::max(begin, slowest[queue]));
   }
   return unread;
 }

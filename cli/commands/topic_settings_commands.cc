@@ -84,10 +84,9 @@ std::expected<std::vector<TopicOnSet>, Failure> plan_settings(Context& context,
                                                               const TopicOptions& options) {
   auto fresh = with_settings(with_default_shape({}), options);
   if (!fresh) return std::unexpected(fresh.error());
-  const auto leaders = context.masters(options.brokers);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(context.masters(options.brokers));
   std::vector<TopicOnSet> sets;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     const auto known = context.broker(leader.address).topic_config(options.topic);
     if (!known && known.error().code != ErrorCode::kNotFound) return fail(known.error());
     TopicOnSet& set = sets.emplace_back(TopicOnSet{leader, std::nullopt});
@@ -191,21 +190,19 @@ bool wait_for_route(Context& context, const std::string& topic, std::size_t brok
 }
 
 Outcome create_topic(Context& context, const TopicOptions& options) {
-  const auto sets = plan_settings(context, options);
-  if (!sets) return std::unexpected(sets.error());
-  const std::vector<std::string> risks = warn_of_risks(context, *sets);
+  const auto sets = GANTRY_TRY(plan_settings(context, options));
+  const std::vector<std::string> risks = warn_of_risks(context, sets);
   const bool exists =
-      std::ranges::any_of(*sets, [](const TopicOnSet& set) { return set.before.has_value(); });
-  for (const TopicOnSet& set : *sets) {
+      std::ranges::any_of(sets, [](const TopicOnSet& set) { return set.before.has_value(); });
+  for (const TopicOnSet& set : sets) {
     if (!options.update || !exists || set.before) continue;
     context.warn(fmt::format("this also creates the topic on {}; `gantry topic update` does not",
                              set.leader.name));
   }
   const auto names = context.name_server();
   const bool is_in_use = names && (*names)->route(options.topic);
-  const auto changed = store_settings(context, *sets, options.update);
-  if (!changed) return std::unexpected(changed.error());
-  for (const TopicOnSet& set : *sets) {
+  const auto changed = GANTRY_TRY(store_settings(context, sets, options.update));
+  for (const TopicOnSet& set : sets) {
     if (!is_in_use || set.before) continue;
     const auto done = catch_up_with_other_sets(context, options.topic, set.leader.name);
     if (done) continue;
@@ -214,51 +211,49 @@ Outcome create_topic(Context& context, const TopicOptions& options) {
                     "sets, so a stopped group may skip messages there: {}",
                     set.leader.name, done.error().message));
   }
-  if (!changed->empty() && !wait_for_route(context, options.topic, sets->size())) {
+  if (!changed.empty() && !wait_for_route(context, options.topic, sets.size())) {
     context.warn("the topic was created, but the NameServer's route does not list all brokers yet");
   }
-  const std::vector<std::string> warnings = warn_of_attributes(context, options, *sets);
-  const TopicConfig& first = sets->front().after;
+  const std::vector<std::string> warnings = warn_of_attributes(context, options, sets);
+  const TopicConfig& first = sets.front().after;
   if (context.options.json) {
-    print_json(context, settings_json(first, *changed, risks, warnings));
-  } else if (changed->empty()) {
+    print_json(context, settings_json(first, changed, risks, warnings));
+  } else if (changed.empty()) {
     context.env.out << fmt::format("Topic {} already exists with {}.\n", options.topic,
                                    describe_settings(first));
-  } else if (std::ranges::count(*sets, first, &TopicOnSet::after) == std::ssize(*sets)) {
+  } else if (std::ranges::count(sets, first, &TopicOnSet::after) == std::ssize(sets)) {
     context.env.out << fmt::format("Topic {} has {}, on {} broker{}.\n", options.topic,
-                                   describe_settings(first), changed->size(),
-                                   changed->size() == 1 ? "" : "s");
+                                   describe_settings(first), changed.size(),
+                                   changed.size() == 1 ? "" : "s");
   } else {
-    print_settings(context, *sets, "has");
+    print_settings(context, sets, "has");
   }
   return {};
 }
 
 Outcome update_topic(Context& context, const TopicOptions& options) {
-  auto sets = plan_settings(context, options);
-  if (!sets) return std::unexpected(sets.error());
+  auto sets = GANTRY_TRY(plan_settings(context, options));
   if (options.brokers.broker.empty() && options.brokers.cluster.empty()) {
     // A set without a leader would keep the old settings.
-    if (const auto all = context.masters_of(options.topic); !all)
-      return std::unexpected(all.error());
+    GANTRY_TRY(context.masters_of(options.topic));
   }
-  std::erase_if(*sets, [](const TopicOnSet& set) { return !set.before; });
-  if (sets->empty()) return topic_not_found(options.topic);
-  const std::vector<std::string> risks = warn_of_risks(context, *sets);
+  std::erase_if(sets, [](const TopicOnSet& set) { return !set.before; });
+  if (sets.empty()) return topic_not_found(options.topic);
+  const std::vector<std::string> risks = warn_of_risks(context, sets);
   std::expected<std::vector<std::string>, Failure> changed;
   if (!options.dry_run) {
     auto agreed = confirm(context, options.yes || risks.empty(),
                           fmt::format("Change topic {} anyway?", options.topic));
     if (!agreed) return agreed;
-    changed = store_settings(context, *sets, false);
+    changed = store_settings(context, sets, false);
     if (!changed) return std::unexpected(changed.error());
   }
-  const std::vector<std::string> warnings = warn_of_attributes(context, options, *sets);
+  const std::vector<std::string> warnings = warn_of_attributes(context, options, sets);
   if (!context.options.json) {
-    print_settings(context, *sets, options.dry_run ? "would have" : "has");
+    print_settings(context, sets, options.dry_run ? "would have" : "has");
     return {};
   }
-  print_json(context, settings_json(sets->front().after, *changed, risks, warnings));
+  print_json(context, settings_json(sets.front().after, *changed, risks, warnings));
   return {};
 }
 

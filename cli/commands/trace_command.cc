@@ -58,15 +58,13 @@ std::expected<std::map<std::string, std::int64_t>, Failure> parse_trace_cursor(
 }
 
 Outcome ask_for_history(Context& context, const TraceOptions& options, TraceReport& report) {
-  const auto cursor = parse_trace_cursor(options.after);
-  if (!cursor) return std::unexpected(cursor.error());
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto cursor = GANTRY_TRY(parse_trace_cursor(options.after));
+  const auto nodes = GANTRY_TRY(context.brokers());
   std::map<std::string, std::string> leaders;  // the address is empty if a set has no leader
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     if (std::string& address = leaders[node.name]; node.master()) address = node.address;
   }
-  for (const auto& [name, position] : *cursor) {
+  for (const auto& [name, position] : cursor) {
     if (!leaders.contains(name))
       return bad_usage(fmt::format("--after names the unknown broker set {}", name));
   }
@@ -75,9 +73,9 @@ Outcome ask_for_history(Context& context, const TraceOptions& options, TraceRepo
     report.notes.insert(fmt::format("{} was not searched: all its members are down.", name));
   }
   for (const auto& [name, address] : leaders) {
-    if (!cursor->empty() && !cursor->contains(name)) continue;
+    if (!cursor.empty() && !cursor.contains(name)) continue;
     const protocol::TraceHeader wanted{options.id, options.topic, options.group,
-                                       cursor->empty() ? INT64_MAX : cursor->at(name)};
+                                       cursor.empty() ? INT64_MAX : cursor.at(name)};
     auto traces = address.empty()
                       ? make_error(ErrorCode::kUnavailable, fmt::format("{} has no leader", name))
                       : client::trace_message(context.broker(address), wanted);
@@ -266,8 +264,7 @@ Outcome trace_message(Context& context, TraceOptions options) {
   if (options.topic == options.trace_topic) options.topic.clear();
   if (!options.topic.empty() && !options.topic.starts_with('%') &&
       options.trace_topic == kDefaultTraceTopic) {
-    if (const auto route = context.route(options.topic); !route)
-      return std::unexpected(route.error());
+    GANTRY_TRY(context.route(options.topic));
     if (has_client_traces(context, options.topic, options.id))
       options.trace_topic = std::exchange(options.topic, {});
   }

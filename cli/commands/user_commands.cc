@@ -21,10 +21,9 @@ namespace {
 using protocol::UserInfo;
 
 Outcome list_users(Context& context) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters());
   std::map<std::string, std::pair<UserInfo, int>> users;  // and on how many broker sets
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     const auto found = context.broker(node.address).users();
     if (!found) return fail(found.error());
     for (const UserInfo& user : *found) {
@@ -66,22 +65,20 @@ void show_password(Context& context, const NewUser& user, const std::string& pas
 }
 
 Outcome create_user(Context& context, const NewUser& user) {
-  const auto password = new_password(context, user.password_file);
-  if (!password) return std::unexpected(password.error());
-  UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
+  const auto password = GANTRY_TRY(new_password(context, user.password_file));
+  UserInfo info{.username = user.name, .password = password, .type = {}, .status = {}};
   info.type = user.is_super ? "Super" : "Normal";
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
+  const auto masters = GANTRY_TRY(context.masters());
+  for (const BrokerNode& node : masters) {
     const auto made = context.broker(node.address).create_user(info);
     if (made) continue;
-    return fail(made.error(), &node == &masters->front()
+    return fail(made.error(), &node == &masters.front()
                                   ? ""
                                   : fmt::format("The sets before {} have created the user. Give it "
                                                 "one password with `gantry user password`",
                                                 node.name));
   }
-  show_password(context, user, *password);
+  show_password(context, user, password);
   return {};
 }
 
@@ -92,20 +89,18 @@ UserChange update_user(Context& context, const UserInfo& user) {
   request.body = user.to_json();
   std::set<std::string> warnings;
   return change_user(context, user.username, [&](const BrokerNode& node) -> Result<void> {
-    const auto answer = context.broker(node.address).ask(request);
-    if (!answer) return std::unexpected(answer.error());
-    const std::string warning = answer->remark.value_or("");
+    const auto answer = GANTRY_TRY(context.broker(node.address).ask(request));
+    const std::string warning = answer.remark.value_or("");
     if (!warning.empty() && warnings.insert(warning).second) context.warn(warning);
     return {};
   });
 }
 
 Outcome change_password(Context& context, const NewUser& user) {
-  const auto password = new_password(context, user.password_file);
-  if (!password) return std::unexpected(password.error());
-  const UserInfo info{.username = user.name, .password = *password, .type = {}, .status = {}};
+  const auto password = GANTRY_TRY(new_password(context, user.password_file));
+  const UserInfo info{.username = user.name, .password = password, .type = {}, .status = {}};
   const UserChange change = update_user(context, info);
-  if (change.is_applied) show_password(context, user, *password);
+  if (change.is_applied) show_password(context, user, password);
   return change.outcome;
 }
 

@@ -22,9 +22,8 @@ constexpr std::chrono::milliseconds kReachedWithin{1000};
 }  // namespace
 
 std::expected<BrokerSet, Failure> BrokerSet::find(Context& context, const std::string& name) {
-  const auto found = look_up(context, name, 1);
-  if (!found) return std::unexpected(found.error());
-  return of(context, found->front().node, found->front().http_address);
+  const auto found = GANTRY_TRY(look_up(context, name, 1));
+  return of(context, found.front().node, found.front().http_address);
 }
 
 // In another network, that address may belong to somebody else. An earlier release passes nothing
@@ -55,35 +54,32 @@ Result<http::Response> BrokerSet::send(http::ClientRequest request) const {
     return answer;
   }
   const std::string token = request.method == "GET" ? std::string() : http::shown_token();
-  auto answer = context_->broker(relay_).ask_member(
-      {request.host_port, request.method, request.path, token}, std::move(request.body));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  return http::Response{.status = answer->status, .body = std::move(answer->body)};
+  auto answer = GANTRY_TRY(context_->broker(relay_).ask_member(
+      {request.host_port, request.method, request.path, token}, std::move(request.body)));
+  return http::Response{.status = answer.status, .body = std::move(answer.body)};
 }
 
 std::expected<std::vector<std::string>, Failure> BrokerSet::http_addresses(
     Context& context, const std::string& name) {
-  const auto found = look_up(context, name, SIZE_MAX);
-  if (!found) return std::unexpected(found.error());
+  const auto found = GANTRY_TRY(look_up(context, name, SIZE_MAX));
   std::vector<std::string> addresses;
-  for (const Found& member : *found) addresses.push_back(member.http_address);
+  for (const Found& member : found) addresses.push_back(member.http_address);
   return addresses;
 }
 
 std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context& context,
                                                                          const std::string& name,
                                                                          std::size_t count) {
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   std::set<std::string> names;
-  for (const BrokerNode& node : *nodes) names.insert(node.name);
+  for (const BrokerNode& node : nodes) names.insert(node.name);
   if (name.empty() && names.size() > 1) {
     return bad_usage(fmt::format("there are several broker sets: {}", fmt::join(names, ", ")),
                      "Select one with --broker NAME.");
   }
   std::optional<Error> last;
   std::vector<Found> found;
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     if (!name.empty() && node.name != name) continue;
     const auto info = context.broker(node.address).runtime_info();
     if (!info) {
@@ -109,17 +105,15 @@ std::expected<std::vector<BrokerSet::Found>, Failure> BrokerSet::look_up(Context
 
 Result<std::string> BrokerSet::ask_member(const std::string& http_address,
                                           const std::string& path) const {
-  const auto answer = send({.host_port = http_address, .path = path});
-  if (!answer) return std::unexpected(answer.error());
-  if (answer->status != 200)
-    return make_error(ErrorCode::kUnavailable, membership_client::why_refused(*answer));
-  return answer->body;
+  const auto answer = GANTRY_TRY(send({.host_port = http_address, .path = path}));
+  if (answer.status != 200)
+    return make_error(ErrorCode::kUnavailable, membership_client::why_refused(answer));
+  return answer.body;
 }
 
 Result<SetState> BrokerSet::view_of_one() const {
-  const auto text = ask_member(http_address_, "/v1/members");
-  if (!text) return std::unexpected(text.error());
-  return membership_client::parse_set(*text);
+  const auto text = GANTRY_TRY(ask_member(http_address_, "/v1/members"));
+  return membership_client::parse_set(text);
 }
 
 std::expected<SetState, Failure> BrokerSet::view() const {

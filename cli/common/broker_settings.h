@@ -14,11 +14,9 @@ namespace gantry::cli {
 
 struct BrokerSettings {
   static Result<BrokerSettings> read(client::Broker broker) {
-    const auto text = broker.configuration();
-    if (!text) return std::unexpected(text.error());
-    auto parsed = config::parse_properties(*text);
-    if (!parsed) return std::unexpected(parsed.error());
-    return BrokerSettings{*std::move(parsed)};
+    const auto text = GANTRY_TRY(broker.configuration());
+    auto parsed = GANTRY_TRY(config::parse_properties(text));
+    return BrokerSettings{std::move(parsed)};
   }
 
   // Empty if the broker has no such key.

@@ -131,10 +131,9 @@ std::expected<protocol::TopicRouteData, Failure> Context::route(std::string_view
   if (route.error().code != ErrorCode::kNotFound) return fail(route.error());
   if (!topic.starts_with(protocol::kLightPrefix)) return topic_not_found(topic);
   // Light message queues and lite topics have no route, so the brokers resolve the name.
-  const auto nodes = masters({});
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(masters({}));
   protocol::TopicRouteData found;
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     const auto config = broker(node.address).topic_config(topic);
     if (!config && config.error().code == ErrorCode::kNotFound) continue;
     if (!config) return fail(config.error());
@@ -152,10 +151,9 @@ std::expected<protocol::TopicRouteData, Failure> Context::route(std::string_view
 }
 
 std::expected<std::vector<BrokerNode>, Failure> Context::masters_of(std::string_view topic) {
-  const auto found = route(topic);
-  if (!found) return std::unexpected(found.error());
+  const auto found = GANTRY_TRY(route(topic));
   std::vector<BrokerNode> masters;
-  for (const protocol::BrokerData& data : found->broker_datas) {
+  for (const protocol::BrokerData& data : found.broker_datas) {
     const auto master = data.broker_addrs.find(protocol::kMasterBrokerId);
     if (master == data.broker_addrs.end()) {
       return fail(ExitCode::kUnreachable, Cause::kNoLeader,

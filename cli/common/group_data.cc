@@ -33,10 +33,9 @@ std::expected<GroupMap, Failure> collect_groups(Context& context,
 }
 
 std::expected<GroupInfo, Failure> find_group(Context& context, std::string_view group) {
-  const auto masters = context.masters();
-  if (!masters) return std::unexpected(masters.error());
+  const auto masters = GANTRY_TRY(context.masters());
   GroupInfo found;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     auto config = context.broker(node.address).find_group(group);
     if (!config) return fail(config.error());
     if (!*config) continue;

@@ -124,9 +124,7 @@ std::expected<Profiles, Failure> load_profiles(const Environment& environment) {
   const auto entries = config::load_entries(profiles.path);
   if (!entries) return bad_profile(entries.error().message);
   for (const config::Entry& entry : *entries) {
-    if (auto added = add_profile_entry(profiles, entry); !added) {
-      return std::unexpected(added.error());
-    }
+    GANTRY_TRY(add_profile_entry(profiles, entry));
   }
   for (const auto& [name, profile] : profiles.by_name) {
     if (const auto addresses = client::parse_addresses(profile.namesrv); !addresses) {
@@ -158,10 +156,9 @@ Outcome change_profiles(const Environment& environment,
   if (::flock(::dirfd(lock.get()), LOCK_EX) != 0 && errno != EBADF) {
     return profile_io_failed("lock", directory);
   }
-  auto profiles = load_profiles(environment);
-  if (!profiles) return std::unexpected(profiles.error());
-  if (auto changed = change(*profiles); !changed) return changed;
-  return save_profiles(*profiles);
+  auto profiles = GANTRY_TRY(load_profiles(environment));
+  if (auto changed = change(profiles); !changed) return changed;
+  return save_profiles(profiles);
 }
 
 Outcome apply_profile(Context& context) {
@@ -177,12 +174,11 @@ Outcome apply_profile(Context& context) {
     return bad_usage("GANTRY_PROFILE and NAMESRV_ADDR both select a cluster",
                      "Unset one of them, or choose with --profile or --namesrv.");
   }
-  const auto profiles = load_profiles(context.env);
-  if (!profiles) return std::unexpected(profiles.error());
-  if (options.profile.empty()) options.profile = profiles->current;
+  const auto profiles = GANTRY_TRY(load_profiles(context.env));
+  if (options.profile.empty()) options.profile = profiles.current;
   if (options.profile.empty()) return {};
-  const auto found = profiles->by_name.find(options.profile);
-  if (found == profiles->by_name.end()) return profile_not_found(*profiles, options.profile);
+  const auto found = profiles.by_name.find(options.profile);
+  if (found == profiles.by_name.end()) return profile_not_found(profiles, options.profile);
   const Profile& profile = found->second;
   // If NAMESRV_ADDR is set, the other variables belong to its cluster.
   const auto take = [&](const char* flag, std::string& option, const std::string& value) {

@@ -42,10 +42,9 @@ Result<protocol::TopicSummary> SummarySource::topic(const std::string& name) {
     ask({.topics = topics_.take_batch(name), .groups = {}});
   }
   if (auto known = known_.topics.extract(name)) return std::move(known.mapped());
-  const auto stats = context_.broker(address_).topic_stats(name);
-  if (!stats) return std::unexpected(stats.error());
+  const auto stats = GANTRY_TRY(context_.broker(address_).topic_stats(name));
   protocol::TopicSummary summary;
-  for (const auto& [queue, offsets] : stats->offset_table) {
+  for (const auto& [queue, offsets] : stats.offset_table) {
     summary.min_offsets.push_back(offsets.min_offset);
     summary.max_offsets.push_back(offsets.max_offset);
   }

@@ -254,9 +254,8 @@ Result<std::int64_t> parse_time(std::string_view text, std::int64_t now_ms) {
   text = trim(text);
   if (lower(text) == "now") return now_ms;
   if (lower(text).ends_with(" ago")) {
-    auto age = parse_duration(text.substr(0, text.size() - 4));
-    if (!age) return std::unexpected(std::move(age).error());
-    return now_ms - age->count();
+    auto age = GANTRY_TRY(parse_duration(text.substr(0, text.size() - 4)));
+    return now_ms - age.count();
   }
   if (const auto ms = parse_integer<std::int64_t>(text); ms && text.size() >= 10) return *ms;
   if (const auto ms = parse_calendar_time(text)) return *ms;

@@ -23,10 +23,10 @@ Outcome change_brokers(Context& context, AdminFlags& flags,
   if (!address && !cluster) return bad_usage("-b (--brokerAddr) or -c (--clusterName) is required");
   std::string lines;
   const auto attempt = [&]() -> Outcome {
-    const auto nodes = address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.brokers();
-    if (!nodes) return std::unexpected(nodes.error());
+    const auto nodes =
+        GANTRY_TRY(address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.brokers());
     lines.clear();
-    for (const BrokerNode& node : *nodes) {
+    for (const BrokerNode& node : nodes) {
       if (!address && (node.cluster != *cluster || !(node.master() || with_slaves))) continue;
       const auto line = change(context.broker(node.address));
       if (!line) return fail(line.error());

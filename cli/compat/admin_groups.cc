@@ -13,26 +13,23 @@ namespace gantry::cli {
 namespace {
 
 Outcome print_all_groups(Context& context, const std::vector<BrokerNode>& masters) {
-  const auto groups = collect_groups(context, masters);
-  if (!groups) return std::unexpected(groups.error());
+  const auto groups = GANTRY_TRY(collect_groups(context, masters));
   constexpr const char* kColumns = "{:<64}  {:<6}  {:<24} {:<5}  {:<14}  {:<7}  {}";
   print_line(context, kColumns, "#Group", "#Count", "#Version", "#Type", "#Model", "#TPS",
              "#Diff Total");
-  for (const auto& [name, group] : *groups) {
+  for (const auto& [name, group] : groups) {
     if (is_system_group(name)) continue;
-    const auto stats = collect_stats(context, name, "", group.brokers);
-    if (!stats) return std::unexpected(stats.error());
-    const auto online = collect_members(context, name, group.brokers);
-    if (!online) return std::unexpected(online.error());
+    const auto stats = GANTRY_TRY(collect_stats(context, name, "", group.brokers));
+    const auto online = GANTRY_TRY(collect_members(context, name, group.brokers));
     std::string version = "OFFLINE", type;
-    if (!online->members.empty()) {
+    if (!online.members.empty()) {
       version = protocol::version_name(
-          std::ranges::min(online->members, {}, &protocol::ClientConnection::version).version);
-      type = online->type == protocol::ConsumeType::kActively ? "PULL" : "PUSH";
+          std::ranges::min(online.members, {}, &protocol::ClientConnection::version).version);
+      type = online.type == protocol::ConsumeType::kActively ? "PULL" : "PUSH";
     }
-    print_line(context, kColumns, name, online->members.size(), version, type,
-               online->type == protocol::ConsumeType::kPassively ? model_text(*online) : "",
-               static_cast<std::int64_t>(stats->consume_tps), total_offset_difference(*stats));
+    print_line(context, kColumns, name, online.members.size(), version, type,
+               online.type == protocol::ConsumeType::kPassively ? model_text(online) : "",
+               static_cast<std::int64_t>(stats.consume_tps), total_offset_difference(stats));
   }
   return {};
 }
@@ -64,13 +61,11 @@ Outcome admin_consumer_progress(Context& context, AdminFlags& flags) {
   const std::string topic = group ? flags.take("-t", "--topicName").value_or("") : "";
   const std::string cluster = flags.take("-c", "--cluster").value_or("");
   if (auto checked = flags.check(); !checked) return checked;
-  const auto masters = context.masters({.cluster = cluster, .broker = {}});
-  if (!masters) return std::unexpected(masters.error());
-  if (!group) return print_all_groups(context, *masters);
-  if (const auto known = find_group(context, *group); !known) return std::unexpected(known.error());
-  const auto stats = collect_stats(context, *group, topic, *masters);
-  if (!stats) return std::unexpected(stats.error());
-  print_progress(context, *stats);
+  const auto masters = GANTRY_TRY(context.masters({.cluster = cluster, .broker = {}}));
+  if (!group) return print_all_groups(context, masters);
+  GANTRY_TRY(find_group(context, *group));
+  const auto stats = GANTRY_TRY(collect_stats(context, *group, topic, masters));
+  print_progress(context, stats);
   return {};
 }
 
@@ -78,9 +73,9 @@ Outcome admin_consumer_connection(Context& context, AdminFlags& flags) {
   const std::string group = flags.require("-g", "--consumerGroup");
   const auto address = flags.take("-b", "--brokerAddr");
   if (auto checked = flags.check(); !checked) return checked;
-  const auto masters = address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.masters();
-  if (!masters) return std::unexpected(masters.error());
-  for (const BrokerNode& node : *masters) {
+  const auto masters =
+      GANTRY_TRY(address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.masters());
+  for (const BrokerNode& node : masters) {
     const auto online = context.broker(node.address).consumers(group);
     if (!online && online.error().code == ErrorCode::kNotFound) continue;
     if (!online) return fail(online.error());
@@ -108,9 +103,8 @@ Outcome admin_consumer_connection(Context& context, AdminFlags& flags) {
 Outcome admin_consumer_config(Context& context, AdminFlags& flags) {
   const std::string name = flags.require("-g", "--groupName");
   if (auto checked = flags.check(); !checked) return checked;
-  const auto known = find_group(context, name);
-  if (!known) return std::unexpected(known.error());
-  for (const BrokerNode& node : known->brokers) {
+  const auto known = GANTRY_TRY(find_group(context, name));
+  for (const BrokerNode& node : known.brokers) {
     const auto groups = context.broker(node.address).groups();
     if (!groups) return fail(groups.error());
     if (!groups->contains(name)) continue;

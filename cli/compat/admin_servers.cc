@@ -20,7 +20,7 @@ std::expected<std::vector<BrokerNode>, Failure> chosen_brokers(Context& context,
                                                                AdminFlags& flags) {
   const auto address = flags.take("-b", "--brokerAddr"),
              cluster = flags.take("-c", "--clusterName");
-  if (auto checked = flags.check(); !checked) return std::unexpected(checked.error());
+  GANTRY_TRY(flags.check());
   if (address) return std::vector<BrokerNode>{{{}, {}, 0, *address}};
   auto nodes = context.brokers();
   if (!nodes) return nodes;
@@ -81,8 +81,7 @@ void print_totals(Context& context, const BrokerNode& node, const RuntimeInfo& i
 Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
   const auto cluster = flags.take("-c", "--clusterName");
   if (auto checked = flags.check(); !checked) return checked;
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   if (flags.has_switch()) {
     print_line(context, kTotalColumns, "#Cluster Name", "#Broker Name", "#InTotalYest",
                "#OutTotalYest", "#InTotalToday", "#OutTotalToday");
@@ -96,7 +95,7 @@ Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
   constexpr std::chrono::seconds kPatience{1};
   client::Connections brief(
       {.connect_timeout = kPatience, .call_timeout = kPatience, .security = context.security()});
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     if (cluster && node.cluster != *cluster) continue;
     const auto info = client::Broker(brief, node.address).runtime_info();
     if (!info && is_access_refusal(info.error().message)) context.warn(info.error().message);
@@ -106,9 +105,8 @@ Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
 }
 
 Outcome admin_broker_status(Context& context, AdminFlags& flags) {
-  const auto nodes = chosen_brokers(context, flags);
-  if (!nodes) return std::unexpected(nodes.error());
-  for (const BrokerNode& node : *nodes) {
+  const auto nodes = GANTRY_TRY(chosen_brokers(context, flags));
+  for (const BrokerNode& node : nodes) {
     const auto info = context.broker(node.address).runtime_info();
     if (!info) return fail(info.error());
     const std::string prefix = node.name.empty() ? "" : fmt::format("{:<24} ", node.address);
@@ -118,9 +116,8 @@ Outcome admin_broker_status(Context& context, AdminFlags& flags) {
 }
 
 Outcome admin_broker_config(Context& context, AdminFlags& flags) {
-  const auto nodes = chosen_brokers(context, flags);
-  if (!nodes) return std::unexpected(nodes.error());
-  for (const BrokerNode& node : *nodes) {
+  const auto nodes = GANTRY_TRY(chosen_brokers(context, flags));
+  for (const BrokerNode& node : nodes) {
     const auto properties = context.broker(node.address).configuration();
     if (!properties) return fail(properties.error());
     const char* const role = node.name.empty() ? "" : node.master() ? "Master: " : "Slave: ";

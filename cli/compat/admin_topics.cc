@@ -19,7 +19,7 @@ namespace {
 
 std::expected<std::vector<std::string>, Failure> all_topics(Context& context,
                                                             const AdminFlags& flags) {
-  if (auto checked = flags.check(); !checked) return std::unexpected(checked.error());
+  GANTRY_TRY(flags.check());
   const auto names = context.name_server();
   if (!names) return bad_usage(names.error().message);
   auto topics = (*names)->topics();
@@ -36,7 +36,7 @@ bool belongs_to_a_group(std::string_view topic) {
 std::expected<protocol::TopicRouteData, Failure> route_for_admin(Context& context,
                                                                  const AdminFlags& flags,
                                                                  const std::string& topic) {
-  if (auto checked = flags.check(); !checked) return std::unexpected(checked.error());
+  GANTRY_TRY(flags.check());
   auto route = context.route(topic);
   if (route || route.error().code != ExitCode::kNotFound) return route;
   return fail(ExitCode::kNotFound, route.error().cause,
@@ -123,15 +123,14 @@ Traffic traffic_of(Context& context, const TopicUse& use, std::string_view count
 }  // namespace
 
 Outcome admin_topic_list(Context& context, AdminFlags& flags) {
-  const auto topics = all_topics(context, flags);
-  if (!topics) return std::unexpected(topics.error());
+  const auto topics = GANTRY_TRY(all_topics(context, flags));
   if (!flags.has_switch()) {
-    for (const std::string& topic : *topics) print_line(context, "{}", topic);
+    for (const std::string& topic : topics) print_line(context, "{}", topic);
     return {};
   }
   print_line(context, "{:<20}  {:<48}  {}", "#Cluster Name", "#Topic", "#Consumer Group");
   bool asks_brokers = true;  // until one fails: the NameServer alone knows the other columns
-  for (const std::string& topic : *topics) {
+  for (const std::string& topic : topics) {
     if (belongs_to_a_group(topic)) continue;
     const auto route = context.route(topic);
     if (!route && route.error().code != ExitCode::kNotFound) return std::unexpected(route.error());
@@ -149,17 +148,15 @@ Outcome admin_topic_list(Context& context, AdminFlags& flags) {
 }
 
 Outcome admin_topic_route(Context& context, AdminFlags& flags) {
-  const auto route = route_for_admin(context, flags, flags.require("-t", "--topic"));
-  if (!route) return std::unexpected(route.error());
-  (flags.has_switch() ? print_route_as_list : print_route)(context, *route);
+  const auto route = GANTRY_TRY(route_for_admin(context, flags, flags.require("-t", "--topic")));
+  (flags.has_switch() ? print_route_as_list : print_route)(context, route);
   return {};
 }
 
 Outcome admin_topic_clusters(Context& context, AdminFlags& flags) {
-  const auto route = route_for_admin(context, flags, flags.require("-t", "--topic"));
-  if (!route) return std::unexpected(route.error());
+  const auto route = GANTRY_TRY(route_for_admin(context, flags, flags.require("-t", "--topic")));
   std::set<std::string> clusters;
-  for (const protocol::BrokerData& broker : route->broker_datas) clusters.insert(broker.cluster);
+  for (const protocol::BrokerData& broker : route.broker_datas) clusters.insert(broker.cluster);
   for (const std::string& cluster : clusters) print_line(context, "{}", cluster);
   return {};
 }
@@ -168,12 +165,10 @@ Outcome admin_topic_status(Context& context, AdminFlags& flags) {
   const std::string topic = flags.require("-t", "--topic");
   // A cluster has a topic of its own name. With -c, mqadmin asks the brokers of that route.
   const std::string routed = flags.take("-c", "--cluster").value_or(topic);
-  if (const auto route = route_for_admin(context, flags, routed); !route)
-    return std::unexpected(route.error());
-  const auto masters = context.masters_of(routed);
-  if (!masters) return std::unexpected(masters.error());
+  GANTRY_TRY(route_for_admin(context, flags, routed));
+  const auto masters = GANTRY_TRY(context.masters_of(routed));
   protocol::TopicStatsTable all;
-  for (const BrokerNode& node : *masters) {
+  for (const BrokerNode& node : masters) {
     auto stats = context.broker(node.address).topic_stats(topic);
     if (!stats) return fail(stats.error());
     all.offset_table.merge(stats->offset_table);
@@ -195,26 +190,23 @@ Outcome admin_topic_status(Context& context, AdminFlags& flags) {
 
 Outcome admin_all_stats(Context& context, AdminFlags& flags) {
   const auto wanted = flags.take("-t", "--topic");
-  const auto topics = all_topics(context, flags);
-  if (!topics) return std::unexpected(topics.error());
+  const auto topics = GANTRY_TRY(all_topics(context, flags));
   constexpr const char* kColumns = "{:<64}  {:<64} {:>12} {:>11} {:>11} {:>14} {:>14}";
   print_line(context, kColumns, "#Topic", "#Consumer Group", "#Accumulation", "#InTPS", "#OutTPS",
              "#InMsg24Hour", "#OutMsg24Hour");
   const bool shows_idle = !flags.has_switch();
-  for (const std::string& topic : *topics) {
+  for (const std::string& topic : topics) {
     if (belongs_to_a_group(topic) || (wanted && topic != *wanted)) continue;
-    const auto use = use_of(context, topic);
-    if (!use) return std::unexpected(use.error());
-    const Traffic in = traffic_of(context, *use, "TOPIC_PUT_NUMS", topic);
+    const auto use = GANTRY_TRY(use_of(context, topic));
+    const Traffic in = traffic_of(context, use, "TOPIC_PUT_NUMS", topic);
     const std::string in_rate = fmt::format("{:.2f}", in.per_second);
-    if (use->groups.empty() && (shows_idle || in.per_day > 0))
+    if (use.groups.empty() && (shows_idle || in.per_day > 0))
       print_line(context, kColumns, topic, "", 0, in_rate, "", in.per_day, "NO_CONSUMER");
-    for (const std::string& group : use->groups) {
-      const Traffic out = traffic_of(context, *use, "GROUP_GET_NUMS", topic + '@' + group);
+    for (const std::string& group : use.groups) {
+      const Traffic out = traffic_of(context, use, "GROUP_GET_NUMS", topic + '@' + group);
       if (!shows_idle && in.per_day == 0 && out.per_day == 0) continue;
-      const auto stats = collect_stats(context, group, topic, use->masters);
-      if (!stats) return std::unexpected(stats.error());
-      print_line(context, kColumns, topic, group, total_offset_difference(*stats), in_rate,
+      const auto stats = GANTRY_TRY(collect_stats(context, group, topic, use.masters));
+      print_line(context, kColumns, topic, group, total_offset_difference(stats), in_rate,
                  fmt::format("{:.2f}", out.per_second), in.per_day, out.per_day);
     }
   }

@@ -26,19 +26,19 @@ using process::value_of;
 // keys.
 Result<process::ExternalSettings> read_proxy_settings(std::vector<std::string> arguments) {
   arguments.emplace_back("--enable-proxy");  // so that the default file is read
-  auto flags = process::translate_rocketmq_flags(process::RocketmqScript::kBroker, arguments);
-  if (!flags) return std::unexpected(flags.error());
+  auto flags =
+      GANTRY_TRY(process::translate_rocketmq_flags(process::RocketmqScript::kBroker, arguments));
   config::Inputs inputs;
-  for (std::size_t at = 1; at < flags->arguments.size(); ++at) {
-    if (flags->arguments[at - 1] == "--set") inputs.overrides.push_back(flags->arguments[at]);
-    if (flags->arguments[at - 1] == "-c") inputs.file = flags->arguments[at];
+  for (std::size_t at = 1; at < flags.arguments.size(); ++at) {
+    if (flags.arguments[at - 1] == "--set") inputs.overrides.push_back(flags.arguments[at]);
+    if (flags.arguments[at - 1] == "-c") inputs.file = flags.arguments[at];
   }
   GANTRY_TRY(
-      process::apply_external_security(process::RocketmqScript::kBroker, flags->external, inputs));
+      process::apply_external_security(process::RocketmqScript::kBroker, flags.external, inputs));
   process::ExternalSettings settings = {{{}, "rocketMQClusterName", "DefaultCluster"},
                                         {{}, "grpcServerPort", "8081"},
                                         {{}, "remotingListenPort", "8080"}};
-  std::ranges::copy_if(flags->external, std::back_inserter(settings),
+  std::ranges::copy_if(flags.external, std::back_inserter(settings),
                        [](const auto& one) { return !one.value.empty(); });
   for (const std::string& pair : inputs.overrides) {
     settings.push_back({{}, pair.substr(0, pair.find('=')), pair.substr(pair.find('=') + 1)});

@@ -53,8 +53,7 @@ std::expected<ConsoleOptions, Failure> console_options(const Context& context,
 }
 
 Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
-  auto options = console_options(context, arguments);
-  if (!options) return std::unexpected(options.error());
+  auto options = GANTRY_TRY(console_options(context, arguments));
   if (arguments.users) {
     // Visitors must not act as the user of the environment or the profile.
     context.options.user.clear();
@@ -68,7 +67,7 @@ Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
   }
   logging::init_logging(
       {.level = arguments.is_shared() ? logging::Level::kInfo : logging::Level::kWarn});
-  Console console(context, *std::move(options));
+  Console console(context, std::move(options));
   const auto address = console.listen();
   if (!address) {
     return fail(ExitCode::kFailed, cause_of_failed_start(address.error()), address.error().message,

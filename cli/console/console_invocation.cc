@@ -82,13 +82,10 @@ std::expected<ConsoleInvocation, Failure> console_invocation(const ConsoleQuesti
       return std::unexpected(added.error());
     }
   }
-  auto input = take_input(question.input, request, parameters);
-  if (!input) return std::unexpected(input.error());
+  auto input = GANTRY_TRY(take_input(question.input, request, parameters));
   std::vector<std::string> arguments;
   for (const std::string& name : question.arguments) {
-    auto value = take_required(parameters, name);
-    if (!value) return std::unexpected(value.error());
-    arguments.push_back(*std::move(value));
+    arguments.push_back(GANTRY_TRY(take_required(parameters, name)));
   }
   if (question.kind == ConsoleQuestion::Kind::kDestroys) {
     const auto confirmed = take_required(parameters, "confirm");
@@ -116,7 +113,7 @@ std::expected<ConsoleInvocation, Failure> console_invocation(const ConsoleQuesti
   }
   if (!arguments.empty()) words.emplace_back("--");
   words.insert(words.end(), arguments.begin(), arguments.end());
-  return ConsoleInvocation{.words = std::move(words), .input = *std::move(input)};
+  return ConsoleInvocation{.words = std::move(words), .input = std::move(input)};
 }
 
 }  // namespace gantry::cli

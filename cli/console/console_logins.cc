@@ -47,13 +47,12 @@ Outcome ConsoleLogins::check_password(const access::Credentials& user, Context& 
   if (!has_tries(context)) {
     return fail(ExitCode::kFailed, Cause::kBusy, "Too many failed logins. Try again in a minute.");
   }
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   Context as_user(context.env, context, user);
   std::set<std::string> agreeing;
   Outcome unanswered = fail(ExitCode::kUnreachable, Cause::kNoBroker,
                             "No broker is available to check the password.");
-  for (const BrokerNode& node : *nodes) {
+  for (const BrokerNode& node : nodes) {
     if (agreeing.contains(node.name)) continue;
     const auto answer = as_user.broker(node.address).runtime_info();
     // A broker looks at the rules only after it has accepted the password.

@@ -22,22 +22,19 @@ Result<void> DemoPayments::pay(std::int64_t order, std::int64_t now_ms) {
   payment.keys = {fmt::format("order-{}", order)};
   payment.body = fmt::format(R"({{"order":{},"method":"bank transfer"}})", order);
   const std::string_view id = ids_.next(now_ms);
-  auto properties = client::property_text(payment, id);
-  if (!properties) return std::unexpected(properties.error());
-  protocol::append_property(*properties, protocol::property::kTranMsg, "true");
-  protocol::append_property(*properties, protocol::property::kProducerGroup, kGroup);
+  auto properties = GANTRY_TRY(client::property_text(payment, id));
+  protocol::append_property(properties, protocol::property::kTranMsg, "true");
+  protocol::append_property(properties, protocol::property::kProducerGroup, kGroup);
   const protocol::MessageQueue queue{kTopic, "", 0};
   const auto response =
-      broker_.ask(client::send_request(payment, *properties, queue, kGroup, now_ms));
-  if (!response) return std::unexpected(response.error());
-  const auto receipt = client::parse_send_answer(*response, queue, "the broker");
-  if (!receipt) return std::unexpected(receipt.error());
-  const auto half = protocol::decode_message_id(receipt->offset_message_id);
+      GANTRY_TRY(broker_.ask(client::send_request(payment, properties, queue, kGroup, now_ms)));
+  const auto receipt = GANTRY_TRY(client::parse_send_answer(response, queue, "the broker"));
+  const auto half = protocol::decode_message_id(receipt.offset_message_id);
   if (!half)
     return make_error(ErrorCode::kCorrupt, "the broker has returned an invalid message id");
 
   const protocol::EndTransactionHeader header{.producer_group = kGroup,
-                                              .half_offset = receipt->queue_offset,
+                                              .half_offset = receipt.queue_offset,
                                               .half_position = half->position.v,
                                               .how = protocol::sys_flag::kTransactionCommit,
                                               .message_id = id};

@@ -29,9 +29,8 @@ Result<void> DemoService::send_heartbeat() {
   protocol::ConsumerData& consumer = data.consumers.emplace_back();
   consumer.group_name = options_.group;
   for (const std::string& topic : topics_) {
-    auto subscription = protocol::build_subscription(topic, tags_of(topic), "");
-    if (!subscription) return std::unexpected(subscription.error());
-    consumer.subscriptions.push_back(*std::move(subscription));
+    consumer.subscriptions.push_back(
+        GANTRY_TRY(protocol::build_subscription(topic, tags_of(topic), "")));
   }
   auto request = protocol::Command::request(protocol::to_int(RequestCode::kHeartBeat));
   request.body = data.to_json();
@@ -55,22 +54,19 @@ Result<void> DemoService::consume() {
 Result<void> DemoService::consume(const client::QueueAddress& at) {
   client::Broker broker = context_.broker(at.address);
   // Asked each time, so that the group can be moved.
-  const auto offset = broker.consumer_offset(options_.group, at.queue);
-  if (!offset) return std::unexpected(offset.error());
+  const auto offset = GANTRY_TRY(broker.consumer_offset(options_.group, at.queue));
   const auto hanging = hanging_at_.find(at.queue);
-  if (hanging != hanging_at_.end() && *offset == hanging->second) return {};
+  if (hanging != hanging_at_.end() && offset == hanging->second) return {};
   const client::PullOptions pull{.group = options_.group,
                                  .expression = tags_of(at.queue.topic),
                                  .suspend = std::chrono::milliseconds(0)};
   connection_.note_pull(at.queue, context_.env.clock.wall_ms());
-  const auto answer = connection_.call(client::pull_request(pull, at.queue, offset->value_or(0)));
-  if (!answer) return std::unexpected(answer.error());
-  const auto pulled = client::parse_pull_answer(*answer, "the broker");
-  if (!pulled) return std::unexpected(pulled.error());
-  const auto messages = client::decode_messages(answer->body);
-  if (!messages) return std::unexpected(messages.error());
-  std::int64_t next = pulled->next_offset;
-  for (const client::Message& message : *messages) {
+  const auto answer =
+      GANTRY_TRY(connection_.call(client::pull_request(pull, at.queue, offset.value_or(0))));
+  const auto pulled = GANTRY_TRY(client::parse_pull_answer(answer, "the broker"));
+  const auto messages = GANTRY_TRY(client::decode_messages(answer.body));
+  std::int64_t next = pulled.next_offset;
+  for (const client::Message& message : messages) {
     const Verdict verdict = options_.work ? options_.work(message) : Verdict::kDone;
     if (verdict == Verdict::kDone) continue;
     if (verdict == Verdict::kHangs) {
@@ -83,7 +79,7 @@ Result<void> DemoService::consume(const client::QueueAddress& at) {
                                           .max_reconsume_times = 2};
     GANTRY_TRY(tell(make_request(RequestCode::kConsumerSendMsgBack, header)));
   }
-  if (*offset == next) return {};
+  if (offset == next) return {};
   return tell(protocol::Command::request(protocol::to_int(RequestCode::kUpdateConsumerOffset))
                   .with("consumerGroup", options_.group)
                   .with("topic", at.queue.topic)
@@ -92,9 +88,8 @@ Result<void> DemoService::consume(const client::QueueAddress& at) {
 }
 
 Result<void> DemoService::tell(protocol::Command request) {
-  const auto answer = connection_.call(std::move(request));
-  if (!answer) return std::unexpected(answer.error());
-  return client::require_success(*answer, "the broker");
+  const auto answer = GANTRY_TRY(connection_.call(std::move(request)));
+  return client::require_success(answer, "the broker");
 }
 
 }  // namespace gantry::cli

@@ -60,14 +60,13 @@ void print_for_people(Context& context, const DoctorOptions& options, const Surv
 Outcome examine(Context& context, const DoctorOptions& options) {
   const auto patience = parse_duration(options.patience);
   if (!patience) return bad_usage("--max-wait: " + patience.error().message);
-  const auto survey =
-      options.group.empty() ? survey_cluster(context) : survey_group(context, options.group);
-  if (!survey) return std::unexpected(survey.error());
-  const std::vector<Finding> findings = diagnose(*survey, patience->count());
+  const auto survey = GANTRY_TRY(options.group.empty() ? survey_cluster(context)
+                                                       : survey_group(context, options.group));
+  const std::vector<Finding> findings = diagnose(survey, patience->count());
   if (context.options.json) {
     print_for_programs(context, findings);
   } else {
-    print_for_people(context, options, *survey, findings);
+    print_for_people(context, options, survey, findings);
   }
   context.env.out << std::flush;
   const Severity failing = options.strict ? Severity::kWarning : Severity::kProblem;

@@ -335,23 +335,21 @@ class Surveyor {
 }  // namespace
 
 std::expected<Survey, Failure> survey_group(Context& context, const std::string& name) {
-  const auto group = find_group(context, name);
-  if (!group) return std::unexpected(group.error());
-  return Surveyor(context).run(name, *group);
+  const auto group = GANTRY_TRY(find_group(context, name));
+  return Surveyor(context).run(name, group);
 }
 
 std::expected<Survey, Failure> survey_cluster(Context& context) {
   const auto names = context.name_server();
   if (!names) return bad_usage(names.error().message);
-  const auto nodes = context.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
+  const auto nodes = GANTRY_TRY(context.brokers());
   auto site = client::site_sets(context.connections(), {(*names)->current()});
-  if (nodes->empty() && (!site || site->empty())) {
+  if (nodes.empty() && (!site || site->empty())) {
     return fail(ExitCode::kUnreachable, Cause::kNoBroker,
                 "no broker is registered at " + context.options.namesrv,
                 "Check namesrvAddr in the configuration of the brokers.");
   }
-  Survey survey = Surveyor(context).run(**names, *nodes);
+  Survey survey = Surveyor(context).run(**names, nodes);
   const auto refusing =
       std::ranges::find_if(survey.brokers, is_access_refusal, &BrokerFacts::error);
   if (refusing != survey.brokers.end() &&

@@ -77,14 +77,12 @@ class ArrivalSurvey {
     const std::string_view kind = Holding{Holding::Kind::kProxyClients}.kind_name();
     if (migration_.ignores(NameKind::kHolding, kind)) return {};
     for (const MigrationSet& source : migration_.sources) {
-      const auto at_source = migration_.grpc_producers(source);
-      if (!at_source) return std::unexpected(at_source.error());
-      if (at_source->empty() || source.is_gantry) continue;
+      const auto at_source = GANTRY_TRY(migration_.grpc_producers(source));
+      if (at_source.empty() || source.is_gantry) continue;
       for (const MigrationSet& target : migration_.targets) {
-        auto at_target = migration_.grpc_producers(target);
-        if (!at_target) return std::unexpected(at_target.error());
-        for (const auto& [topic, id] : *at_source) {
-          if (!is_read_at(target, topic) || at_target->contains({topic, id})) continue;
+        auto at_target = GANTRY_TRY(migration_.grpc_producers(target));
+        for (const auto& [topic, id] : at_source) {
+          if (!is_read_at(target, topic) || at_target.contains({topic, id})) continue;
           absences[ignore_option(NameKind::kHolding, kind)] = fmt::format(
               "producers of {}: {} is not connected to {}, so all its sends would fail{}", topic,
               id, target.name, kProxyAdvice);
@@ -104,9 +102,8 @@ class ArrivalSurvey {
                             GroupAtTarget& facts) {
     auto [known, is_new] = ends_.try_emplace({target.name, facts.topic});
     if (is_new) {
-      auto read = client::read_queue_ends(migration_.context.connections(), target, facts.topic);
-      if (!read) return std::unexpected(read.error());
-      known->second = *std::move(read);
+      known->second = GANTRY_TRY(
+          client::read_queue_ends(migration_.context.connections(), target, facts.topic));
     }
     // Until the topic has moved, its messages on the target are from an earlier time.
     if (is_writable(target.topics.at(facts.topic)))
@@ -116,13 +113,11 @@ class ArrivalSurvey {
     if (!facts.is_online || !target.is_gantry) return {};
     const protocol::ConsumeStatsHeader wanted{
         .group = group, .topic = facts.topic, .topics = {}, .with_readers = true};
-    const auto answer = migration_.broker(target).ask(
-        make_request(protocol::RequestCode::kGetConsumeStats, wanted));
-    if (!answer) return std::unexpected(answer.error());
-    const auto stats = protocol::ConsumeStats::from_json(answer->body);
-    if (!stats) return std::unexpected(stats.error());
+    const auto answer = GANTRY_TRY(migration_.broker(target).ask(
+        make_request(protocol::RequestCode::kGetConsumeStats, wanted)));
+    const auto stats = GANTRY_TRY(protocol::ConsumeStats::from_json(answer.body));
     std::vector<std::int32_t> readers;
-    for (const auto& [queue, entry] : stats->offset_table) {
+    for (const auto& [queue, entry] : stats.offset_table) {
       if (entry.readers) readers.push_back(*entry.readers);
     }
     if (!readers.empty()) facts.readers = std::move(readers);
@@ -217,11 +212,11 @@ Result<Absences> await_arrivals(Migration& migration, const client::Names& topic
     ArrivalSurvey survey(migration, topics);
     Absences absences;
     for (auto& [group, known] : std::exchange(expected, {})) {
-      const auto absence = survey.check_group(group, known.topics_with_offsets, known.broadcasters);
-      if (!absence) return std::unexpected(absence.error());
-      if (!*absence) continue;
+      const auto absence =
+          GANTRY_TRY(survey.check_group(group, known.topics_with_offsets, known.broadcasters));
+      if (!absence) continue;
       absences[ignore_option(NameKind::kGroup, group)] =
-          fmt::format("group {}: {}", group, absence->value_or(""));
+          fmt::format("group {}: {}", group, absence.value_or(""));
       expected[group] = std::move(known);
     }
     GANTRY_TRY(survey.check_producers(absences));
@@ -234,12 +229,11 @@ Result<Absences> await_arrivals(Migration& migration, const client::Names& topic
 
 Result<void> require_arrivals(Migration& migration, const client::Names& topics,
                               std::chrono::milliseconds patience) {
-  const auto absences = await_arrivals(migration, topics, patience);
-  if (!absences) return std::unexpected(absences.error());
-  if (absences->empty()) return {};
+  const auto absences = GANTRY_TRY(await_arrivals(migration, topics, patience));
+  if (absences.empty()) return {};
   return migration_refused(fmt::format(
       "these clients have not reached the new brokers: {}. Fix them, or leave them behind with {}",
-      fmt::join(std::views::values(*absences), "; "), fmt::join(std::views::keys(*absences), " ")));
+      fmt::join(std::views::values(absences), "; "), fmt::join(std::views::keys(absences), " ")));
 }
 
 client::Names moved_topics(const Migration& migration) {

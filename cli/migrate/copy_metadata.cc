@@ -174,8 +174,7 @@ Result<void> check_copy(const Migration& migration) {
 }
 
 Result<void> copy_metadata(Migration& migration) {
-  const auto slow = find_slow_topics(migration);
-  if (!slow) return std::unexpected(slow.error());
+  const auto slow = GANTRY_TRY(find_slow_topics(migration));
   GANTRY_TRY(copy_users(migration));
   client::Connections& connections = migration.context.connections();
   for (MigrationSet& source : migration.sources) {
@@ -190,13 +189,12 @@ Result<void> copy_metadata(Migration& migration) {
   for (MigrationSet& target : migration.targets) {
     GANTRY_TRY(client::read_modes(connections, target));
     for (const MigrationSet& source : migration.sources) {
-      const auto created = client::copy_groups(connections, source, target);
-      if (!created) return std::unexpected(created.error());
-      for (const std::string& group : *created)
+      const auto created = GANTRY_TRY(client::copy_groups(connections, source, target));
+      for (const std::string& group : created)
         migration.say(fmt::format("{}: created group {}", target.name, group));
     }
     for (const MigrationSet& source : migration.sources)
-      GANTRY_TRY(join_topics(migration, source, target, *slow));
+      GANTRY_TRY(join_topics(migration, source, target, slow));
   }
   return {};
 }

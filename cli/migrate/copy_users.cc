@@ -45,13 +45,11 @@ Result<MigratedUsers> read_users(const Migration& migration, const MigrationSet&
   MigratedUsers all;
   if (!stores_users(set)) return all;
   client::Broker broker = migration.broker(set);
-  const auto users = broker.users();
-  if (!users) return std::unexpected(users.error());
-  for (const protocol::UserInfo& listed : *users) {
+  const auto users = GANTRY_TRY(broker.users());
+  for (const protocol::UserInfo& listed : users) {
     if (migration.ignores(NameKind::kUser, listed.username)) continue;
-    auto user = broker.user(listed.username);
-    if (!user) return std::unexpected(user.error());
-    all["User:" + listed.username].info = *std::move(user);
+    auto user = GANTRY_TRY(broker.user(listed.username));
+    all["User:" + listed.username].info = std::move(user);
   }
   const auto rules = broker.rules();
   if (!rules && (set.is_gantry || set.settings.is_on("authorizationEnabled")))
@@ -111,12 +109,11 @@ Result<MigratedUsers> read_agreeing_users(const Migration& migration, const Migr
 
 Result<void> create_users(const Migration& migration, const MigratedUsers& wanted,
                           const MigrationSet& target) {
-  auto existing = read_agreeing_users(migration, wanted, target);
-  if (!existing) return std::unexpected(existing.error());
+  auto existing = GANTRY_TRY(read_agreeing_users(migration, wanted, target));
   client::Broker broker = migration.broker(target);
   for (const auto& [subject, user] : wanted) {
-    const bool is_new = !existing->contains(subject);
-    const bool lacks_rules = rule_lines((*existing)[subject].acl) != rule_lines(user.acl);
+    const bool is_new = !existing.contains(subject);
+    const bool lacks_rules = rule_lines(existing[subject].acl) != rule_lines(user.acl);
     if (is_new) GANTRY_TRY(broker.create_user(user.info));
     if (lacks_rules) GANTRY_TRY(broker.put_rules(user.acl));
     if (is_new || lacks_rules)
@@ -159,9 +156,8 @@ Result<client::Names> user_names(const Migration& migration) {
   for (const auto* side : {&migration.sources, &migration.targets}) {
     for (const MigrationSet& set : *side) {
       if (!stores_users(set)) continue;
-      const auto users = migration.broker(set).users();
-      if (!users) return std::unexpected(users.error());
-      for (const protocol::UserInfo& user : *users) names.insert(user.username);
+      const auto users = GANTRY_TRY(migration.broker(set).users());
+      for (const protocol::UserInfo& user : users) names.insert(user.username);
     }
   }
   return names;
@@ -171,10 +167,9 @@ Result<void> copy_users(Migration& migration) {
   GANTRY_TRY(import_acl_file(migration));
   MigratedUsers wanted;
   for (const MigrationSet& source : migration.sources) {
-    const auto users = read_users(migration, source);
-    if (!users) return std::unexpected(users.error());
-    if (&source == &migration.sources.front()) wanted = *users;
-    const auto differences = user_differences(wanted, *users, false);
+    const auto users = GANTRY_TRY(read_users(migration, source));
+    if (&source == &migration.sources.front()) wanted = users;
+    const auto differences = user_differences(wanted, users, false);
     if (!differences.empty()) return users_differ(source, differences);
   }
   if (wanted.empty()) return {};

@@ -34,12 +34,11 @@ std::int64_t delay_levels(const MigrationSet& set) {
 }
 
 Result<void> add_delay_levels(client::Broker& broker, const MigrationSet& set, Holdings& holdings) {
-  auto delivered = broker.delay_offsets();
-  if (!delivered) return std::unexpected(delivered.error());
+  auto delivered = GANTRY_TRY(broker.delay_offsets());
   for (std::int32_t level = 1; level <= delay_levels(set); ++level) {
-    const auto count = count_from(broker, state::kScheduleTopic, level - 1, (*delivered)[level]);
-    if (!count) return std::unexpected(count.error());
-    holdings.add({HoldingKind::kDelayed, *count, fmt::format("level {}", level)});
+    const auto count =
+        GANTRY_TRY(count_from(broker, state::kScheduleTopic, level - 1, delivered[level]));
+    holdings.add({HoldingKind::kDelayed, count, fmt::format("level {}", level)});
   }
   return {};
 }
@@ -62,12 +61,11 @@ Result<std::int64_t> count_unmatched(client::Broker& broker, const protocol::Mes
   for (;;) {
     auto count = count_from(broker, queue.topic, queue.queue_id, offset);
     if (!count || *count == 0) return count;
-    const auto pulled = broker.pull(queue, offset, 32);
-    if (!pulled) return std::unexpected(pulled.error());
-    if (std::ranges::count(pulled->messages, "ck", &client::Message::tag) > 0 ||
-        pulled->answer.next_offset <= offset)
+    const auto pulled = GANTRY_TRY(broker.pull(queue, offset, 32));
+    if (std::ranges::count(pulled.messages, "ck", &client::Message::tag) > 0 ||
+        pulled.answer.next_offset <= offset)
       return count;
-    offset = pulled->answer.next_offset;
+    offset = pulled.answer.next_offset;
   }
 }
 
@@ -78,9 +76,8 @@ Result<void> add_timers_and_pops(const Migration& migration, const MigrationSet&
   client::Broker broker = migration.broker(set);
   std::int64_t pop_records = 0;
   if (set.settings.is_on("timerWheelEnable")) {
-    const auto metrics = broker.timer_metrics();
-    if (!metrics) return std::unexpected(metrics.error());
-    for (const auto& [topic, timers] : metrics->topics) {
+    const auto metrics = GANTRY_TRY(broker.timer_metrics());
+    for (const auto& [topic, timers] : metrics.topics) {
       if (timers.count <= 0) continue;
       in_wheel -= timers.count;
       if (topic.starts_with(kReviveTopicPrefix)) {
@@ -98,9 +95,8 @@ Result<void> add_timers_and_pops(const Migration& migration, const MigrationSet&
   const std::string revive_topic = std::string(kReviveTopicPrefix) + set.cluster;
   for (std::int32_t id = 0; id < std::atoi(set.settings.value("reviveQueueNum").c_str()); ++id) {
     const std::int64_t done = set.offset_of(revive_topic, "CID_RMQ_SYS_REVIVE_GROUP", id);
-    const auto count = count_unmatched(broker, {revive_topic, {}, id}, done + 1);
-    if (!count) return std::unexpected(count.error());
-    pop_records += *count;
+    const auto count = GANTRY_TRY(count_unmatched(broker, {revive_topic, {}, id}, done + 1));
+    pop_records += count;
   }
   holdings.add({HoldingKind::kPopRecords, pop_records});
   return {};
@@ -124,10 +120,9 @@ Holding::Obstacle obstacle_of(const MigrationSet& set, const std::string& topic,
 Result<void> add_proxy_clients(const Migration& migration, const MigrationSet& set,
                                Holdings& holdings) {
   if (set.is_gantry) return {};
-  const auto producers = migration.grpc_producers(set);
-  if (!producers) return std::unexpected(producers.error());
+  const auto producers = GANTRY_TRY(migration.grpc_producers(set));
   client::Names ids;
-  for (const auto& [topic, id] : *producers) ids.insert(id);
+  for (const auto& [topic, id] : producers) ids.insert(id);
   for (const auto& [group, members] : set.online) {
     for (const protocol::ClientConnection& member : members.connection_set) {
       if (is_grpc_client(member.client_id)) ids.insert(member.client_id);
@@ -231,9 +226,9 @@ std::string Holding::remedy(bool is_back) const {
 
 Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
                          const std::string& topic, Holdings& holdings) {
-  const auto queues = client::read_queue_ends(migration.context.connections(), set, topic);
-  if (!queues) return std::unexpected(queues.error());
-  for (const auto& [id, bounds] : *queues) holdings.stored += bounds.max_offset;
+  const auto queues =
+      GANTRY_TRY(client::read_queue_ends(migration.context.connections(), set, topic));
+  for (const auto& [id, bounds] : queues) holdings.stored += bounds.max_offset;
 
   client::Names groups = client::groups_of(migration.source_tables(), topic);
   bool is_broadcast = false;
@@ -251,7 +246,7 @@ Result<void> add_backlog(const Migration& migration, const MigrationSet& set,
                                                            : HoldingKind::kLag;
   if (groups.empty() && !is_broadcast) groups.emplace();
   for (const std::string& group : groups) {
-    holdings.add({kind, client::count_unconsumed(set, topic, group, *queues), topic, group,
+    holdings.add({kind, client::count_unconsumed(set, topic, group, queues), topic, group,
                   obstacle_of(set, topic, group), set.name});
   }
   return {};
@@ -293,19 +288,17 @@ bool is_writable_nowhere(const Migration& migration, const std::string& topic) {
 Result<Holdings> find_holdings(const Migration& migration, const MigrationSet& set) {
   Holdings holdings;
   client::Broker broker = migration.broker(set);
-  auto info = broker.runtime_info();
-  if (!info) return std::unexpected(info.error());
+  auto info = GANTRY_TRY(broker.runtime_info());
   const auto number = [&](const char* key) -> std::int64_t {
-    return std::atoll((*info)[key].c_str());
+    return std::atoll(info[key].c_str());
   };
 
-  const auto open =
+  const auto open = GANTRY_TRY(
       set.is_gantry
           ? number("gantryOpenTransactions")
           : count_from(broker, state::kTransHalfTopic, 0,
-                       set.offset_of(state::kTransHalfTopic, state::kTransactionGroup, 0));
-  if (!open) return std::unexpected(open.error());
-  holdings.add({HoldingKind::kTransactions, *open});
+                       set.offset_of(state::kTransHalfTopic, state::kTransactionGroup, 0)));
+  holdings.add({HoldingKind::kTransactions, open});
   GANTRY_TRY(add_timers_and_pops(
       migration, set, number("timerCongestNum") + number("timerOffsetBehind"), holdings));
   GANTRY_TRY(add_delay_levels(broker, set, holdings));

@@ -39,36 +39,32 @@ Result<std::map<std::string, std::int64_t>> check_drained(Migration& migration) 
   }
   std::map<std::string, std::int64_t> stored;
   for (const MigrationSet& source : migration.sources) {
-    const auto holdings = find_holdings(migration, source);
-    if (!holdings) return std::unexpected(holdings.error());
-    for (const Holding& one : holdings->items) {
+    const auto holdings = GANTRY_TRY(find_holdings(migration, source));
+    for (const Holding& one : holdings.items) {
       if (one.is_ignored(migration.options.ignored)) continue;
       const std::string remedy = one.remedy(migration.options.is_back);
       return migration_refused(
           fmt::format("{} is not drained: {}{}; `gantry migrate status` shows all", source.name,
                       one.text(), remedy.empty() ? "" : " (" + remedy + ")"));
     }
-    stored[source.name] = holdings->stored;
+    stored[source.name] = holdings.stored;
   }
   return stored;
 }
 
 Result<void> retire_sources(Migration& migration) {
   GANTRY_TRY(require_arrivals(migration, moved_topics(migration), {}));
-  const auto before = check_drained(migration);
-  if (!before) return std::unexpected(before.error());
+  const auto before = GANTRY_TRY(check_drained(migration));
   GANTRY_TRY(migration.settle("to confirm that no more messages arrive"));
-  auto later = Migration::read(migration.context, migration.options);
-  if (!later) return std::unexpected(later.error());
-  const auto after = check_drained(*later);
-  if (!after) return std::unexpected(after.error());
-  if (*before != *after)
+  auto later = GANTRY_TRY(Migration::read(migration.context, migration.options));
+  const auto after = GANTRY_TRY(check_drained(later));
+  if (before != after)
     return migration_refused(
         "messages still arrive at the drained brokers, or one of them is down");
-  GANTRY_TRY(require_arrivals(*later, moved_topics(*later), {}));
+  GANTRY_TRY(require_arrivals(later, moved_topics(later), {}));
   std::string names;
-  for (const MigrationSet& source : later->sources) {
-    GANTRY_TRY(later->set_retired(source, true));
+  for (const MigrationSet& source : later.sources) {
+    GANTRY_TRY(later.set_retired(source, true));
     names += ' ' + source.name;
   }
   return report_step(migration, "stop the drained brokers:" + names);
@@ -78,8 +74,7 @@ Result<void> retire_sources(Migration& migration) {
 Result<void> check_ignored_names(const Migration& migration, bool copies) {
   const IgnoredNames& ignored = migration.options.ignored;
   if (ignored.values.empty()) return {};
-  const auto users = copies ? user_names(migration) : client::Names();
-  if (!users) return std::unexpected(users.error());
+  const auto users = GANTRY_TRY(copies ? user_names(migration) : client::Names());
   const auto is_known = [&](const MigrationSet& set, NameKind subject, const std::string& name) {
     switch (subject) {
       case NameKind::kHolding:
@@ -89,7 +84,7 @@ Result<void> check_ignored_names(const Migration& migration, bool copies) {
       case NameKind::kGroup:
         return set.groups.groups.contains(name);
       case NameKind::kUser:
-        return users->contains(name);
+        return users.contains(name);
       case NameKind::kSetting:
         return set.settings.has(name);
     }

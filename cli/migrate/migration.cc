@@ -16,12 +16,9 @@ namespace {
 
 Result<void> read_set(Context& context, MigrationSet& set) {
   client::Broker broker = context.broker(set.leader);
-  const auto info = broker.runtime_info();
-  if (!info) return std::unexpected(info.error());
-  set.is_gantry = info->contains("gantryVersion");
-  auto settings = BrokerSettings::read(broker);
-  if (!settings) return std::unexpected(settings.error());
-  set.settings = *std::move(settings);
+  const auto info = GANTRY_TRY(broker.runtime_info());
+  set.is_gantry = info.contains("gantryVersion");
+  set.settings = GANTRY_TRY(BrokerSettings::read(broker));
 
   GANTRY_TRY(client::read_topics(context.connections(), set));
   set.topics.erase(set.cluster);
@@ -48,25 +45,22 @@ Result<void> read_subscriptions(client::Broker broker, MigrationSet& set) {
 
 // A NameServer that has just started may not know every broker, so all are asked.
 Result<std::map<std::string, protocol::BrokerData, std::less<>>> registered_sets(Context& context) {
-  const auto names = context.name_server();
-  if (!names) return std::unexpected(names.error());
-  auto all = (*names)->cluster_info();
-  if (!all) return std::unexpected(all.error());
-  for (const std::string& address : (*names)->addresses()) {
+  const auto names = GANTRY_TRY(context.name_server());
+  auto all = GANTRY_TRY(names->cluster_info());
+  for (const std::string& address : names->addresses()) {
     auto info = client::NameServer(context.connections(), {address}).cluster_info();
-    if (info) all->broker_addr_table.merge(info->broker_addr_table);
+    if (info) all.broker_addr_table.merge(info->broker_addr_table);
   }
-  return std::move(all->broker_addr_table);
+  return std::move(all.broker_addr_table);
 }
 
 }  // namespace
 
 Result<Migration> Migration::read(Context& context, const MigrationOptions& options) {
-  const auto sets = registered_sets(context);
-  if (!sets) return std::unexpected(sets.error());
+  const auto sets = GANTRY_TRY(registered_sets(context));
   Migration migration{context, options};
   std::string cluster = options.cluster;
-  for (const auto& [name, data] : *sets) {
+  for (const auto& [name, data] : sets) {
     if (cluster.empty()) cluster = data.cluster;
     if (data.cluster != cluster) {
       if (!options.cluster.empty()) continue;
@@ -100,22 +94,19 @@ std::vector<const client::SetTables*> Migration::source_tables() const {
 }
 
 Result<void> Migration::refresh_offsets(MigrationSet& set) const {
-  auto offsets = broker(set).consumer_offsets();
-  if (!offsets) return std::unexpected(offsets.error());
-  offsets->merge(set.offsets);  // keeps the subscriptions without a commit
-  set.offsets = *std::move(offsets);
+  auto offsets = GANTRY_TRY(broker(set).consumer_offsets());
+  offsets.merge(set.offsets);  // keeps the subscriptions without a commit
+  set.offsets = std::move(offsets);
   return {};
 }
 
 Result<GrpcProducers> Migration::grpc_producers(const MigrationSet& set) const {
   GrpcProducers found;
   if (!set.is_gantry && !set.settings.has("timerWheelEnable")) return found;  // RocketMQ 4
-  const auto answer = broker(set).ask(
-      protocol::Command::request(to_int(protocol::RequestCode::kGetAllProducerInfo)));
-  if (!answer) return std::unexpected(answer.error());
-  const auto table = protocol::ProducerTableInfo::from_json(answer->body);
-  if (!table) return std::unexpected(table.error());
-  for (const auto& [group, producers] : table->data) {
+  const auto answer = GANTRY_TRY(broker(set).ask(
+      protocol::Command::request(to_int(protocol::RequestCode::kGetAllProducerInfo))));
+  const auto table = GANTRY_TRY(protocol::ProducerTableInfo::from_json(answer.body));
+  for (const auto& [group, producers] : table.data) {
     for (const protocol::ProducerInfo& producer : producers) {
       if (set.topics.contains(group) && is_grpc_client(producer.client_id))
         found.emplace(group, producer.client_id);
@@ -169,11 +160,10 @@ Result<void> Migration::set_retired(const MigrationSet& set, bool is_retired) co
 
 Result<void> set_permission(client::Broker broker, protocol::TopicConfig& topic,
                             std::int32_t perm) {
-  auto current = broker.topic_config(topic.topic_name);
-  if (!current) return std::unexpected(current.error());
-  current->perm = perm;
-  GANTRY_TRY(broker.update_topic(*current, ""));
-  topic = *std::move(current);
+  auto current = GANTRY_TRY(broker.topic_config(topic.topic_name));
+  current.perm = perm;
+  GANTRY_TRY(broker.update_topic(current, ""));
+  topic = std::move(current);
   return {};
 }
 

@@ -51,12 +51,11 @@ struct SourceStatus {
 
 Result<void> add_source(const Migration& migration, const MigrationSet& source,
                         SourceStatus& status) {
-  const auto holdings = find_holdings(migration, source);
-  if (!holdings) return std::unexpected(holdings.error());
+  const auto holdings = GANTRY_TRY(find_holdings(migration, source));
   constexpr std::int64_t kWritableRowsMax = 10;
   std::int64_t writable = 0;
   Json& list = status.brokers[source.name] = Json::array();
-  for (const Holding& one : holdings->items) {
+  for (const Holding& one : holdings.items) {
     if (one.is_ignored(migration.options.ignored)) continue;
     const std::string kind(one.kind_name()), remedy = one.remedy(migration.options.is_back);
     list.push_back({{"kind", kind},
@@ -78,7 +77,7 @@ Result<void> add_source(const Migration& migration, const MigrationSet& source,
         {source.name, "writable", "", fmt::format("{} more topics", writable - kWritableRowsMax)});
   }
   if (list.empty()) status.table.add({source.name, "nothing"});
-  status.has_topic_to_close |= has_topic_to_close(migration, source, *holdings);
+  status.has_topic_to_close |= has_topic_to_close(migration, source, holdings);
   return {};
 }
 
@@ -102,21 +101,19 @@ std::string next_for_brokers(const Migration& migration, const SourceStatus& sta
 }  // namespace
 
 Result<void> show_migration(Migration& migration) {
-  const auto order = find_ordered_topics(migration);
-  if (!order) return std::unexpected(order.error());
+  const auto order = GANTRY_TRY(find_ordered_topics(migration));
   SourceStatus status;
-  status.needs_switch = !order->ordered.empty();
+  status.needs_switch = !order.ordered.empty();
   for (const MigrationSet& source : migration.sources)
     GANTRY_TRY(add_source(migration, source, status));
-  const auto absences = await_arrivals(migration, moved_topics(migration), {});
-  if (!absences) return std::unexpected(absences.error());
-  const auto not_arrived = std::views::values(*absences);
+  const auto absences = GANTRY_TRY(await_arrivals(migration, moved_topics(migration), {}));
+  const auto not_arrived = std::views::values(absences);
   std::map<std::string, std::string> name_servers;
   for (const std::string& address : (*migration.context.name_server())->addresses()) {
     name_servers[address] = name_server_state(migration, address);
   }
   const std::string next = status.needs_switch || !migration.sources.empty()
-                               ? next_for_brokers(migration, status, *absences)
+                               ? next_for_brokers(migration, status, absences)
                            : migration.options.is_back
                                ? "nothing; the cluster has no Gantry broker."
                                : next_for_name_servers(name_servers);
@@ -124,8 +121,8 @@ Result<void> show_migration(Migration& migration) {
     print_json(migration.context,
                {{"brokers", status.brokers},
                 {"drained", status.is_drained},
-                {"ordered", order->ordered},
-                {"maybeOrdered", order->undecided},
+                {"ordered", order.ordered},
+                {"maybeOrdered", order.undecided},
                 {"notArrived", std::vector(not_arrived.begin(), not_arrived.end())},
                 {"nameServers", name_servers},
                 {"next", next}});
@@ -134,9 +131,9 @@ Result<void> show_migration(Migration& migration) {
   Fields fields;
   for (const std::string& remedy : status.remedies) fields.add("To do", remedy);
   for (const std::string& absence : not_arrived) fields.add("Not arrived", absence);
-  for (const auto& [topic, evidence] : order->ordered)
+  for (const auto& [topic, evidence] : order.ordered)
     fields.add("Ordered topic", topic + ": " + evidence);
-  for (const auto& [topic, evidence] : order->undecided)
+  for (const auto& [topic, evidence] : order.undecided)
     fields.add("Maybe ordered", topic + ": " + evidence);
   for (const auto& [address, state] : name_servers)
     fields.add("NameServer", address + ": " + state);

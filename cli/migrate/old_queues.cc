@@ -44,15 +44,14 @@ Result<void> reopen_if_needed(const Migration& migration, MigrationSet& source) 
     if (found != source.topics.end() && is_closed(found->second)) closed.push_back(&found->second);
   }
   if (closed.empty()) return {};
-  const auto holdings = find_holdings(migration, source);
-  if (!holdings) return std::unexpected(holdings.error());
+  const auto holdings = GANTRY_TRY(find_holdings(migration, source));
   for (protocol::TopicConfig* const topic : closed) {
     const auto waits_there = [&](const Holding& holding) {
       return holding.obstacle == Holding::Obstacle::kUnreadable &&
              protocol::popped_topic(holding.group, holding.topic) == topic->topic_name &&
              !holding.is_ignored(migration.options.ignored);
     };
-    if (std::ranges::none_of(holdings->items, waits_there)) continue;
+    if (std::ranges::none_of(holdings.items, waits_there)) continue;
     GANTRY_TRY(set_permission(migration.broker(source), *topic, protocol::kPermRead));
     migration.say(fmt::format("{}: reopened topic {}, which has messages to consume", source.name,
                               topic->topic_name));
@@ -67,11 +66,10 @@ using DrainingTopics = std::map<std::string, std::optional<std::int64_t>>;
 Result<void> close_still_topics(const Migration& migration, MigrationSet& source,
                                 DrainingTopics& draining) {
   GANTRY_TRY(migration.refresh_offsets(source));
-  const auto holdings = find_holdings(migration, source);
-  if (!holdings) return std::unexpected(holdings.error());
-  const AwaitedTopics awaited = find_awaited_topics(migration, source, *holdings);
+  const auto holdings = GANTRY_TRY(find_holdings(migration, source));
+  const AwaitedTopics awaited = find_awaited_topics(migration, source, holdings);
   for (auto& [topic, earlier] : std::exchange(draining, {})) {
-    const Drain drain = drain_of(topic, *holdings, awaited, migration.options.ignored);
+    const Drain drain = drain_of(topic, holdings, awaited, migration.options.ignored);
     if (drain == Drain::kSlow) continue;
     Holdings now;
     GANTRY_TRY(add_backlog(migration, source, topic, now));
@@ -121,12 +119,11 @@ Result<SlowTopics> find_slow_topics(const Migration& migration) {
   SlowTopics shared = shared_topics(migration), slow;
   for (const MigrationSet& source : migration.sources) {
     if (shared.empty()) break;
-    const auto holdings = find_holdings(migration, source);
-    if (!holdings) return std::unexpected(holdings.error());
-    const AwaitedTopics awaited = find_awaited_topics(migration, source, *holdings);
+    const auto holdings = GANTRY_TRY(find_holdings(migration, source));
+    const AwaitedTopics awaited = find_awaited_topics(migration, source, holdings);
     for (const auto& [topic, consumers] : shared) {
       if (source.topics.contains(topic) &&
-          drain_of(topic, *holdings, awaited, migration.options.ignored) == Drain::kSlow)
+          drain_of(topic, holdings, awaited, migration.options.ignored) == Drain::kSlow)
         slow[topic] = consumers;
     }
   }

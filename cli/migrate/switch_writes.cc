@@ -117,9 +117,8 @@ Result<void> check_groups_consume(Migration& migration, OrderedTopics topics) {
     std::set<std::string> obstacles;
     auto earlier = std::exchange(idle, {});
     for (MigrationSet& source : migration.sources) {
-      const auto backlog = backlog_of(migration, source, topics);
-      if (!backlog) return std::unexpected(backlog.error());
-      for (const Holding& one : backlog->items) {
+      const auto backlog = GANTRY_TRY(backlog_of(migration, source, topics));
+      for (const Holding& one : backlog.items) {
         const Key key{source.name, one.topic, one.group};
         const auto stored = source.offsets.find({one.topic, one.group});
         const bool has_offsets = one.kind == Holding::Kind::kLag && stored != source.offsets.end();
@@ -179,9 +178,8 @@ Result<void> release_when_drained(Migration& migration, OrderedTopics held) {
     std::set<std::string> obstacles;
     OrderedTopics drained = held;
     for (MigrationSet& source : migration.sources) {
-      const auto backlog = backlog_of(migration, source, held);
-      if (!backlog) return std::unexpected(backlog.error());
-      for (const Holding& holding : backlog->items) {
+      const auto backlog = GANTRY_TRY(backlog_of(migration, source, held));
+      for (const Holding& holding : backlog.items) {
         obstacles.insert(with_remedy(migration, holding));
         drained.erase(holding.topic);
       }
@@ -229,10 +227,10 @@ Result<void> move_at_once(Migration& migration, const std::string& topic) {
 // Producers that ask a NameServer without the targets would be left with no queue.
 Result<void> check_targets_are_registered(const Migration& migration) {
   for (const std::string& address : (*migration.context.name_server())->addresses()) {
-    const auto info = client::NameServer(migration.context.connections(), {address}).cluster_info();
-    if (!info) return std::unexpected(info.error());
+    const auto info =
+        GANTRY_TRY(client::NameServer(migration.context.connections(), {address}).cluster_info());
     for (const MigrationSet& target : migration.targets) {
-      if (info->broker_addr_table.contains(target.name)) continue;
+      if (info.broker_addr_table.contains(target.name)) continue;
       return migration_refused(fmt::format("NameServer {} does not know {}; check its namesrvAddr",
                                            address, target.name));
     }
@@ -325,10 +323,9 @@ Result<void> open_for_consumers(Migration& migration, const client::Names& movin
 Result<void> switch_writes(Migration& migration) {
   GANTRY_TRY(check_copy(migration));
   GANTRY_TRY(check_targets_are_registered(migration));
-  const auto order = find_ordered_topics(migration);
-  if (!order) return std::unexpected(order.error());
-  GANTRY_TRY(check_order_is_decided(migration, *order));
-  const OrderedTopics kept = migration.options.keeps_order ? order->ordered : OrderedTopics();
+  const auto order = GANTRY_TRY(find_ordered_topics(migration));
+  GANTRY_TRY(check_order_is_decided(migration, order));
+  const OrderedTopics kept = migration.options.keeps_order ? order.ordered : OrderedTopics();
   client::Names moving = topics_to_move(migration);
   if (!moving.empty()) GANTRY_TRY(check_no_broadcast_is_stopped(migration));
   GANTRY_TRY(check_groups_consume(migration, kept));
@@ -338,7 +335,7 @@ Result<void> switch_writes(Migration& migration) {
     if (target.is_retired()) GANTRY_TRY(migration.set_retired(target, false));
   }
   if (!moving.empty()) GANTRY_TRY(open_for_consumers(migration, moving, kept));
-  for (const auto& [topic, evidence] : order->ordered) moving.insert(topic);
+  for (const auto& [topic, evidence] : order.ordered) moving.insert(topic);
   for (const std::string& topic : moving) {
     if (!kept.contains(topic)) GANTRY_TRY(move_at_once(migration, topic));
   }

@@ -21,12 +21,10 @@ bool may_pass(const Error& error) {
 }  // namespace
 
 Outcome Mirror::refresh() {
-  auto sources = clusters_.source.masters();
-  if (!sources) return std::unexpected(sources.error());
-  auto targets = clusters_.target.masters();
-  if (!targets) return std::unexpected(targets.error());
-  sources_ = *std::move(sources);
-  targets_ = *std::move(targets);
+  auto sources = GANTRY_TRY(clusters_.source.masters());
+  auto targets = GANTRY_TRY(clusters_.target.masters());
+  sources_ = std::move(sources);
+  targets_ = std::move(targets);
   if (auto noted = note_leaderless_sources(); !noted) return noted;
   auto plans = make_plans();
   if (!plans) return std::unexpected(plans.error());
@@ -83,9 +81,8 @@ void Mirror::note_hidden_pops(const Plan& plan, std::string_view why) {
 
 // Their topics are not copied for now, so nobody must believe that the mirror has caught up.
 Outcome Mirror::note_leaderless_sources() {
-  const auto members = clusters_.source.brokers();
-  if (!members) return std::unexpected(members.error());
-  for (const BrokerNode& member : *members) source_sets_.insert(member.name);
+  const auto members = GANTRY_TRY(clusters_.source.brokers());
+  for (const BrokerNode& member : members) source_sets_.insert(member.name);
   for (const std::string& set : source_sets_) {
     if (std::ranges::find(sources_, set, &BrokerNode::name) != sources_.end()) continue;
     errors_.push_back(
@@ -95,27 +92,25 @@ Outcome Mirror::note_leaderless_sources() {
 }
 
 std::expected<std::vector<Mirror::Plan>, Failure> Mirror::make_plans() {
-  auto topics = collect_topics(clusters_.source, sources_);
-  if (!topics) return std::unexpected(topics.error());
-  const TopicMap all = *topics;
-  keep_own_topics(*topics);
-  std::erase_if(*topics, [&](const auto& entry) { return !choice_.wants(entry.first); });
-  if (auto added = add_group_topics(all, *topics); !added) return std::unexpected(added.error());
-  topics_ = topics->size();
+  auto topics = GANTRY_TRY(collect_topics(clusters_.source, sources_));
+  const TopicMap all = topics;
+  keep_own_topics(topics);
+  std::erase_if(topics, [&](const auto& entry) { return !choice_.wants(entry.first); });
+  GANTRY_TRY(add_group_topics(all, topics));
+  topics_ = topics.size();
   std::vector<Plan> plans;
-  for (const auto& [name, topic] : *topics) {
+  for (const auto& [name, topic] : topics) {
     std::map<std::string, std::string> source_of;
     for (const auto& [set, config] : topic.brokers) {
       const BrokerNode& from = *std::ranges::find(sources_, set, &BrokerNode::name);
-      const auto to = target_of(from);
-      if (!to) return std::unexpected(to.error());
-      if (const auto [other, is_free] = source_of.emplace(to->name, set); !is_free) {
+      const auto to = GANTRY_TRY(target_of(from));
+      if (const auto [other, is_free] = source_of.emplace(to.name, set); !is_free) {
         return bad_usage(
             fmt::format("topic {} would be copied from both {} and {} to broker set {}", name,
-                        other->second, set, to->name),
+                        other->second, set, to.name),
             "Each source broker set that has the topic needs its own target broker set.");
       }
-      plans.push_back({config, set, from.address, to->name, to->address});
+      plans.push_back({config, set, from.address, to.name, to.address});
     }
   }
   return plans;
@@ -171,19 +166,16 @@ void Mirror::look() {
 
 void Mirror::copy_some() {
   for_each([this](TopicMirror& mirror) -> Result<void> {
-    const auto copied = mirror.copy_some();
-    if (!copied) return std::unexpected(copied.error());
-    copied_ += *copied;
+    const auto copied = GANTRY_TRY(mirror.copy_some());
+    copied_ += copied;
     return {};
   });
 }
 
 Outcome Mirror::create_groups() {
-  const auto at_source = collect_groups(clusters_.source, sources_);
-  if (!at_source) return std::unexpected(at_source.error());
-  const auto at_target = collect_groups(clusters_.target, targets_);
-  if (!at_target) return std::unexpected(at_target.error());
-  for_each([&](TopicMirror& mirror) { return mirror.create_groups(*at_source, *at_target); });
+  const auto at_source = GANTRY_TRY(collect_groups(clusters_.source, sources_));
+  const auto at_target = GANTRY_TRY(collect_groups(clusters_.target, targets_));
+  for_each([&](TopicMirror& mirror) { return mirror.create_groups(at_source, at_target); });
   return {};
 }
 

@@ -124,11 +124,10 @@ void follow(Context& context, Mirror& mirror) {
 }
 
 Outcome run_mirror(Context& context, const MirrorOptions& options) {
-  auto choice = choice_of(options);
-  if (!choice) return std::unexpected(choice.error());
+  auto choice = GANTRY_TRY(choice_of(options));
   Context source(context.env);
   if (auto connected = connect_source(source, context, options.from); !connected) return connected;
-  Mirror mirror({source, context, options.skipped}, *std::move(choice));
+  Mirror mirror({source, context, options.skipped}, std::move(choice));
   if (auto refreshed = mirror.refresh(); !refreshed) return refreshed;
   if (mirror.topics() == 0) {
     return fail(ExitCode::kNotFound, Cause::kNoTopic,

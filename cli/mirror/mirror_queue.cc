@@ -71,22 +71,21 @@ Result<std::int64_t> QueueMirror::copy_some(std::int64_t source_end) {
   GANTRY_TRY(find_place());
   if (next_ >= source_end) return 0;
   const int count = static_cast<int>(std::min<std::int64_t>(kPage, source_end - next_));
-  auto pulled = clusters_.source.broker(from_.address).pull(from(), next_, count);
-  if (!pulled) return std::unexpected(pulled.error());
-  if (pulled->answer.next_offset <= next_) {
+  auto pulled = GANTRY_TRY(clusters_.source.broker(from_.address).pull(from(), next_, count));
+  if (pulled.answer.next_offset <= next_) {
     return make_error(
         ErrorCode::kUnavailable,
         fmt::format("{} of the source does not serve offset {}", name_of(from()), next_));
   }
-  if (pulled->messages.empty() && next_ > 0) {
+  if (pulled.messages.empty() && next_ > 0) {
     clusters_.target.warn(fmt::format("topic {}, {}: the source no longer has offsets {} to {}",
                                       from().topic, name_of(from()), next_,
-                                      pulled->answer.next_offset - 1));
+                                      pulled.answer.next_offset - 1));
   }
-  std::erase_if(pulled->messages, [&](const client::Message& message) {
+  std::erase_if(pulled.messages, [&](const client::Message& message) {
     return std::ranges::find(clusters_.skipped, message.id()) != clusters_.skipped.end();
   });
-  for (std::span rest(pulled->messages); !rest.empty();) {
+  for (std::span rest(pulled.messages); !rest.empty();) {
     const auto sent = send(rest);
     if (!sent) {
       return make_error(sent.error().code,
@@ -95,41 +94,38 @@ Result<std::int64_t> QueueMirror::copy_some(std::int64_t source_end) {
     }
     rest = rest.subspan(*sent);
   }
-  next_ = pulled->answer.next_offset;
-  return std::ssize(pulled->messages);
+  next_ = pulled.answer.next_offset;
+  return std::ssize(pulled.messages);
 }
 
 // Reads what has arrived at the target since we last knew its end.
 Result<void> QueueMirror::find_place() {
   client::Broker target = clusters_.target.broker(to_.address);
-  const auto end = target.max_offset(to());
-  if (!end) return std::unexpected(end.error());
-  if (target_end_ == *end) return {};
-  if (target_end_ > *end) {
+  const auto end = GANTRY_TRY(target.max_offset(to()));
+  if (target_end_ == end) return {};
+  if (target_end_ > end) {
     return make_error(ErrorCode::kUnavailable,
                       fmt::format("{} of the target lacks the newest copies", name_of(to())));
   }
-  const auto begin = target.min_offset(to());
-  if (!begin) return std::unexpected(begin.error());
-  const auto mark = last_mark(std::max(*begin, target_end_.value_or(0)), *end);
-  if (!mark) return std::unexpected(mark.error());
-  if (const std::optional<Mark>& last = *mark; last && last->number >= copies_) {
+  const auto begin = GANTRY_TRY(target.min_offset(to()));
+  const auto mark = GANTRY_TRY(last_mark(std::max(begin, target_end_.value_or(0)), end));
+  if (const std::optional<Mark>& last = mark; last && last->number >= copies_) {
     GANTRY_TRY(check_original(*last));
     next_ = last->source_offset + 1;
     copies_ = last->number + 1;
   } else if (!target_end_) {
-    copies_ = *begin;  // what retention has deleted holds no group back
+    copies_ = begin;  // what retention has deleted holds no group back
   }
-  target_end_ = *end;
+  target_end_ = end;
   return {};
 }
 
 // If the source has given the same offsets to other messages, we would skip these.
 Result<void> QueueMirror::check_original(const Mark& mark) {
-  const auto pulled = clusters_.source.broker(from_.address).pull(from(), mark.source_offset, 1);
-  if (!pulled) return std::unexpected(pulled.error());
-  const std::vector<client::Message>& found = pulled->messages;
-  if (mark.source_offset < pulled->answer.min_offset) return {};  // retention has deleted it
+  const auto pulled =
+      GANTRY_TRY(clusters_.source.broker(from_.address).pull(from(), mark.source_offset, 1));
+  const std::vector<client::Message>& found = pulled.messages;
+  if (mark.source_offset < pulled.answer.min_offset) return {};  // retention has deleted it
   if (!found.empty() && found.front().id() == mark.id &&
       found.front().born_timestamp_ms == mark.born_ms)
     return {};
@@ -146,19 +142,18 @@ Result<std::optional<QueueMirror::Mark>> QueueMirror::last_mark(std::int64_t beg
   for (; end > begin && !last; end -= kPage) {
     // Large messages make a page take several pulls.
     for (std::int64_t at = std::max(begin, end - kPage); at < end;) {
-      const auto pulled = target.pull(to(), at, static_cast<int>(end - at));
-      if (!pulled) return std::unexpected(pulled.error());
-      if (pulled->answer.next_offset <= at) {
+      const auto pulled = GANTRY_TRY(target.pull(to(), at, static_cast<int>(end - at)));
+      if (pulled.answer.next_offset <= at) {
         return make_error(
             ErrorCode::kUnavailable,
             fmt::format("{} of the target does not serve offset {}", name_of(to()), at));
       }
-      for (const client::Message& message : pulled->messages) {
+      for (const client::Message& message : pulled.messages) {
         auto mark = mark_of(message);
         if (!mark) return mark;
         if (*mark) last = *mark;
       }
-      at = pulled->answer.next_offset;
+      at = pulled.answer.next_offset;
     }
   }
   return last;
@@ -236,17 +231,16 @@ Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages)
           ? client::send_request(head, properties, to(), kProducerGroup, born_ms)
           : client::send_batch_request(head, std::move(items), "", to(), kProducerGroup, born_ms);
   if (is_of_a_group(first)) keep_attempts(first, request);
-  const auto answer = clusters_.target.connections().call(to_.address, std::move(request));
-  if (!answer) return std::unexpected(answer.error());
-  const auto receipt = client::parse_send_answer(*answer, to(), "broker " + to_.address);
-  if (!receipt) return std::unexpected(receipt.error());
-  if (receipt->status != protocol::ResponseCode::kSuccess) {
+  const auto answer =
+      GANTRY_TRY(clusters_.target.connections().call(to_.address, std::move(request)));
+  const auto receipt = GANTRY_TRY(client::parse_send_answer(answer, to(), "broker " + to_.address));
+  if (receipt.status != protocol::ResponseCode::kSuccess) {
     return make_error(
         ErrorCode::kTimeout,
         fmt::format("broker {} does not confirm that the copies are stored", to_.address));
   }
   copies_ += count;
-  target_end_ = receipt->queue_offset + count;
+  target_end_ = receipt.queue_offset + count;
   return static_cast<std::size_t>(count);
 }
 
@@ -259,12 +253,10 @@ Result<std::int64_t> QueueMirror::translate(std::int64_t source_offset) {
   std::int64_t low = *begin, high = copies_;
   while (low < high) {
     const std::int64_t middle = low + (high - low) / 2;
-    const auto message = target.message_of_queue(to(), middle);
-    if (!message) return std::unexpected(message.error());
-    const auto found = mark_of(*message);
-    if (!found) return std::unexpected(found.error());
+    const auto message = GANTRY_TRY(target.message_of_queue(to(), middle));
+    const auto found = GANTRY_TRY(mark_of(message));
     // If the number of a copy is its offset, only copies lie before it.
-    const std::optional<Mark>& mark = *found;
+    const std::optional<Mark>& mark = found;
     if (mark && mark->number == middle && mark->source_offset < source_offset) {
       low = middle + 1;
     } else {

@@ -69,19 +69,18 @@ Result<void> TopicMirror::prepare_topic() {
 }
 
 Result<void> TopicMirror::look() {
-  const auto stats = source().topic_stats(plan_.config.topic_name);
-  if (!stats) return std::unexpected(stats.error());
+  const auto stats = GANTRY_TRY(source().topic_stats(plan_.config.topic_name));
   for (Queue& queue : queues_) {
     // The statistics leave out queues that can only be read.
-    const auto listed = stats->offset_table.find(queue.mirror.from());
-    const auto end = listed != stats->offset_table.end() ? listed->second.max_offset
-                                                         : source().max_offset(queue.mirror.from());
-    if (!end) return std::unexpected(end.error());
-    if (*end < queue.source_end) {
+    const auto listed = stats.offset_table.find(queue.mirror.from());
+    const auto end =
+        GANTRY_TRY(listed != stats.offset_table.end() ? listed->second.max_offset
+                                                      : source().max_offset(queue.mirror.from()));
+    if (end < queue.source_end) {
       return make_error(ErrorCode::kConflict, Cause::kMirrorStuck,
                         "a queue of the source has become shorter");
     }
-    queue.source_end = *end;
+    queue.source_end = end;
   }
   return {};
 }
@@ -103,10 +102,9 @@ Result<std::int64_t> TopicMirror::copy_some() {
 }
 
 Result<void> TopicMirror::create_groups(const GroupMap& at_source, const GroupMap& at_target) {
-  const auto names = source().groups_of_topic(plan_.config.topic_name);
-  if (!names) return std::unexpected(names.error());
+  const auto names = GANTRY_TRY(source().groups_of_topic(plan_.config.topic_name));
   groups_.clear();
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     const auto group = at_source.find(name);
     if (group == at_source.end() || is_system_group(name)) continue;
     if (!has_group(at_target, name, plan_.to_set)) {
@@ -124,9 +122,8 @@ Result<void> TopicMirror::read_offsets() {
     if (online) continue;
     if (online.error().code != ErrorCode::kNotFound) return std::unexpected(online.error());
     for (Queue& queue : queues_) {
-      const auto there = source().consumer_offset(group, queue.mirror.from());
-      if (!there) return std::unexpected(there.error());
-      if (const std::optional<std::int64_t>& consumed = *there) queue.consumed[group] = *consumed;
+      const auto there = GANTRY_TRY(source().consumer_offset(group, queue.mirror.from()));
+      if (const std::optional<std::int64_t>& consumed = there) queue.consumed[group] = *consumed;
     }
   }
   return {};
@@ -139,9 +136,8 @@ Result<bool> TopicMirror::has_pop_retries(const std::string& group) {
     const protocol::MessageQueue queue{retries, plan_.from_set, 0};
     const auto consumed = source().consumer_offset(group, queue);
     if (!consumed || !*consumed) continue;  // there is no such topic
-    const auto end = source().max_offset(queue);
-    if (!end) return std::unexpected(end.error());
-    if (*consumed < *end) return true;
+    const auto end = GANTRY_TRY(source().max_offset(queue));
+    if (*consumed < end) return true;
   }
   return false;
 }
@@ -151,14 +147,12 @@ Result<void> TopicMirror::copy_offsets(const client::PopRecords& pops, bool wait
     const protocol::MessageQueue& from = queue.mirror.from();
     for (const auto& [group, consumed] : queue.consumed) {
       const auto leased = pops.first_leased(from.topic, group, from.queue_id);
-      const auto wanted = queue.mirror.translate(std::min(consumed, leased.value_or(consumed)));
-      if (!wanted) return std::unexpected(wanted.error());
-      const auto here = target().consumer_offset(group, queue.mirror.to());
-      if (!here) return std::unexpected(here.error());
-      if (*here >= *wanted) continue;
-      const auto waits = waits_for_retries && *here ? has_pop_retries(group) : false;
-      if (!waits) return std::unexpected(waits.error());
-      if (!*waits) GANTRY_TRY(target().set_offset(group, queue.mirror.to(), *wanted));
+      const auto wanted =
+          GANTRY_TRY(queue.mirror.translate(std::min(consumed, leased.value_or(consumed))));
+      const auto here = GANTRY_TRY(target().consumer_offset(group, queue.mirror.to()));
+      if (here >= wanted) continue;
+      const auto waits = GANTRY_TRY(waits_for_retries && here ? has_pop_retries(group) : false);
+      if (!waits) GANTRY_TRY(target().set_offset(group, queue.mirror.to(), wanted));
     }
   }
   return {};

@@ -88,9 +88,7 @@ class StandbyCommand {
     GANTRY_TRY(look_up_only_site());
     GANTRY_TRY(require_saved_surplus());
     GANTRY_TRY(create_file());
-    const auto saved = export_surplus(context_, sets(), options_.surplus, file_);
-    if (!saved) return std::unexpected(saved.error());
-    result_ = *saved;
+    result_ = GANTRY_TRY(export_surplus(context_, sets(), options_.surplus, file_));
     return report({});
   }
 
@@ -98,9 +96,7 @@ class StandbyCommand {
   std::vector<client::SiteSet> sets() const { return selected_sets(site_, options_.filter); }
 
   Outcome look_up_site() {
-    auto site = find_site(context_, options_.filter);
-    if (!site) return std::unexpected(site.error());
-    site_ = *std::move(site);
+    site_ = GANTRY_TRY(find_site(context_, options_.filter));
     if (!site_.sets.empty()) return {};
     return fail(ExitCode::kNotFound, Cause::kNoBroker,
                 fmt::format("no running broker at {} has a siteName", context_.options.namesrv),

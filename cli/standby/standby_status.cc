@@ -66,10 +66,9 @@ std::string site_text(const std::vector<client::SiteSet>& sets,
 }  // namespace
 
 Outcome show_standby_status(Context& context, const BrokerFilter& filter) {
-  const auto site = find_site(context, filter);
-  if (!site) return std::unexpected(site.error());
-  const auto sets = selected_sets(*site, filter);
-  const client::UnpairedSets unpaired = client::unpaired_sets(site->sets);
+  const auto site = GANTRY_TRY(find_site(context, filter));
+  const auto sets = selected_sets(site, filter);
+  const client::UnpairedSets unpaired = client::unpaired_sets(site.sets);
   if (!context.options.json) {
     context.env.out << (sets.empty() ? "No running broker has a siteName.\n"
                                      : site_text(sets, unpaired));

@@ -44,15 +44,13 @@ struct ExportedSet {
 
 Result<void> export_set(Context& context, const SurplusSource& source, bool all_commits,
                         PrivateFile& file, ExportedSet& set) {
-  const auto settings = BrokerSettings::read(context.broker(source.address));
-  if (!settings) return std::unexpected(settings.error());
-  auto levels = config::parse_delay_levels(settings->value("messageDelayLevel"));
-  if (!levels) return std::unexpected(levels.error());
+  const auto settings = GANTRY_TRY(BrokerSettings::read(context.broker(source.address)));
+  auto levels = GANTRY_TRY(config::parse_delay_levels(settings.value("messageDelayLevel")));
   const std::int64_t file_bytes =
-      parse_bytes(settings->value("mappedFileSizeCommitLog")).value_or(0);
+      parse_bytes(settings.value("mappedFileSizeCommitLog")).value_or(0);
   if (file_bytes <= 0)
     return make_error(ErrorCode::kCorrupt, source.address + " reports no mappedFileSizeCommitLog");
-  SurplusFilter filter(LogPosition(set.fork), file_bytes, storage::DelayLevels(*std::move(levels)),
+  SurplusFilter filter(LogPosition(set.fork), file_bytes, storage::DelayLevels(std::move(levels)),
                        all_commits);
   const auto preview = [&](const protocol::RecordView& record) {
     filter.preview(record);

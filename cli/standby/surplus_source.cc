@@ -34,15 +34,14 @@ Result<void> read_surplus(Context& context, const SurplusSource& source,
                                   source.address, offset - std::ssize(rest), why));
   };
   while (!context.env.stop.stop_requested()) {
-    const auto piece =
+    const auto piece = GANTRY_TRY(
         context.broker(source.address)
             .ask(protocol::make_request(protocol::RequestCode::kReadSurplus,
-                                        protocol::ReadSurplusHeader{source.file, offset}));
-    if (!piece) return std::unexpected(piece.error());
-    if (piece->body.empty())
+                                        protocol::ReadSurplusHeader{source.file, offset})));
+    if (piece.body.empty())
       return buffer.empty() ? Result<void>() : corrupt(buffer, "the file ends within a record");
-    offset += std::ssize(piece->body);
-    buffer += piece->body;
+    offset += std::ssize(piece.body);
+    buffer += piece.body;
     std::string_view rest = buffer;
     while (rest.size() >= sizeof(std::uint32_t) &&
            rest.size() >= load_be<std::uint32_t>(rest.data())) {

@@ -57,9 +57,8 @@ class LogWriter {
 
   Result<void> flush() {
     if (!file_) {
-      auto opened = files_.open(numbered_path(directory_, file_begin_), io::OpenMode::kCreate);
-      if (!opened) return std::unexpected(opened.error());
-      file_ = *std::move(opened);
+      file_ =
+          GANTRY_TRY(files_.open(numbered_path(directory_, file_begin_), io::OpenMode::kCreate));
       GANTRY_TRY(file_->allocate(file_bytes_));
     }
     GANTRY_TRY(file_->write_at(written_, buffer_));
@@ -115,12 +114,11 @@ class Converter {
         queues_(std::move(queues)) {}
 
   Result<Conversion> run() {
-    const auto leftovers = leftovers_in_target();
-    if (!leftovers) return std::unexpected(leftovers.error());
+    const auto leftovers = GANTRY_TRY(leftovers_in_target());
     GANTRY_TRY(verify());
     GANTRY_TRY(io::create_directories_durably(files_, target_));
     GANTRY_TRY(io::write_file_atomically(files_, marker(), source_ + '\n'));
-    for (const std::string& path : *leftovers) GANTRY_TRY(files_.remove_recursively(path));
+    for (const std::string& path : leftovers) GANTRY_TRY(files_.remove_recursively(path));
     GANTRY_TRY(write_log());
     GANTRY_TRY(write_ends_of_empty_queues());
     GANTRY_TRY(copy_config());
@@ -135,10 +133,9 @@ class Converter {
   std::string marker() const { return fmt::format("{}/{}", target_, storage::kConversionMarker); }
 
   Result<std::vector<std::string>> leftovers_in_target() const {
-    const auto entries = list_if_present(files_, target_);
-    if (!entries) return std::unexpected(entries.error());
+    const auto entries = GANTRY_TRY(list_if_present(files_, target_));
     std::vector<std::string> paths;
-    for (const io::DirectoryEntry& entry : *entries) {
+    for (const io::DirectoryEntry& entry : entries) {
       if (entry.name == "lost+found" || entry.name == "lock" ||
           entry.name.starts_with(storage::kConversionMarker))
         continue;
@@ -187,9 +184,8 @@ class Converter {
         ++result_.of_deleted_topics;
         return {};
       }
-      const auto copy = writer.append(record.bytes);
-      if (!copy) return std::unexpected(copy.error());
-      rewrite_positions(record, copy->first, copy->second);
+      const auto copy = GANTRY_TRY(writer.append(record.bytes));
+      rewrite_positions(record, copy.first, copy.second);
       with_messages_.emplace(record.topic, record.queue_id);
       ++result_.messages;
       return {};
@@ -235,11 +231,11 @@ class Converter {
       const std::string directory =
           fmt::format("{}/consumequeue/{}/{}", target_, key.first, key.second);
       GANTRY_TRY(io::create_directories_durably(files_, directory));
-      const auto file = files_.open(numbered_path(directory, begin), io::OpenMode::kCreate);
-      if (!file) return std::unexpected(file.error());
-      GANTRY_TRY((*file)->write_at(0, entries));
-      GANTRY_TRY((*file)->truncate(queue.file_bytes));
-      GANTRY_TRY((*file)->sync());
+      const auto file =
+          GANTRY_TRY(files_.open(numbered_path(directory, begin), io::OpenMode::kCreate));
+      GANTRY_TRY(file->write_at(0, entries));
+      GANTRY_TRY(file->truncate(queue.file_bytes));
+      GANTRY_TRY(file->sync());
       GANTRY_TRY(files_.sync_directory(directory));
     }
     return {};
@@ -247,14 +243,12 @@ class Converter {
 
   // These files refer only to queue offsets, which stay the same.
   Result<void> copy_config() const {
-    const auto entries = files_.list(source_ + "/config");
-    if (!entries) return std::unexpected(entries.error());
+    const auto entries = GANTRY_TRY(files_.list(source_ + "/config"));
     GANTRY_TRY(io::create_directories_durably(files_, target_ + "/config"));
-    for (const io::DirectoryEntry& entry : *entries) {
+    for (const io::DirectoryEntry& entry : entries) {
       if (entry.is_directory) continue;
-      const auto bytes = io::read_file(files_, source_ + "/config/" + entry.name);
-      if (!bytes) return std::unexpected(bytes.error());
-      GANTRY_TRY(io::write_file_atomically(files_, target_ + "/config/" + entry.name, *bytes));
+      const auto bytes = GANTRY_TRY(io::read_file(files_, source_ + "/config/" + entry.name));
+      GANTRY_TRY(io::write_file_atomically(files_, target_ + "/config/" + entry.name, bytes));
     }
     return {};
   }
@@ -275,9 +269,8 @@ class Converter {
 Result<Conversion> convert_dledger_store(io::FileSystem& files, const std::string& source,
                                          const DledgerLog& log, const std::string& target,
                                          const OnProgress& on_progress) {
-  auto queues = SourceQueues::read(files, source);
-  if (!queues) return std::unexpected(queues.error());
-  return Converter(files, source, log, target, on_progress, *std::move(queues)).run();
+  auto queues = GANTRY_TRY(SourceQueues::read(files, source));
+  return Converter(files, source, log, target, on_progress, std::move(queues)).run();
 }
 
 }  // namespace gantry::cli

@@ -34,9 +34,8 @@ class FileWindow {
     if (offset < begin_ || offset + bytes > begin_ + std::ssize(piece_)) {
       begin_ = offset;
       piece_.resize(static_cast<std::size_t>(std::max(bytes, kPieceBytes)));
-      const auto read = file_->read_at(offset, piece_);
-      if (!read) return std::unexpected(read.error());
-      piece_.resize(*read);
+      const auto read = GANTRY_TRY(file_->read_at(offset, piece_));
+      piece_.resize(read);
       if (std::ssize(piece_) < bytes)
         return make_error(ErrorCode::kIo, file_->path() + " has shrunk");
     }
@@ -58,9 +57,8 @@ class DledgerLog::Scan {
 
   Result<End> run() {
     for (const File& file : log_.files_) {
-      auto opened = log_.file_system_->open(file.path, io::OpenMode::kRead);
-      if (!opened) return std::unexpected(opened.error());
-      FileWindow window(*std::move(opened));
+      auto opened = GANTRY_TRY(log_.file_system_->open(file.path, io::OpenMode::kRead));
+      FileWindow window(std::move(opened));
       GANTRY_TRY(stop_ ? expect_unused(file, window) : read_file(file, window));
     }
     // Only a crash leaves a part of an entry, and never of a committed one.
@@ -78,26 +76,22 @@ class DledgerLog::Scan {
   }
 
   Result<void> expect_unused(const File& file, FileWindow& window) const {
-    const auto head = window.view(0, std::min(kFrameBytes, file.bytes));
-    if (!head) return std::unexpected(head.error());
-    if (head->find_first_not_of('\0') == std::string_view::npos) return {};
+    const auto head = GANTRY_TRY(window.view(0, std::min(kFrameBytes, file.bytes)));
+    if (head.find_first_not_of('\0') == std::string_view::npos) return {};
     return damage(fmt::format("the log continues in {}", file.path));
   }
 
   Result<void> read_file(const File& file, FileWindow& window) {
     for (std::int64_t at = 0; at + kFrameBytes <= file.bytes;) {
-      const auto frame = window.view(at, kFrameBytes);
-      if (!frame) return std::unexpected(frame.error());
-      const auto magic = load_be<std::uint32_t>(frame->data() + (file.has_entries ? 0 : 4));
-      const std::int64_t size = load_be<std::int32_t>(frame->data() + (file.has_entries ? 4 : 0));
+      const auto frame = GANTRY_TRY(window.view(at, kFrameBytes));
+      const auto magic = load_be<std::uint32_t>(frame.data() + (file.has_entries ? 0 : 4));
+      const std::int64_t size = load_be<std::int32_t>(frame.data() + (file.has_entries ? 4 : 0));
       if (!file.has_entries && (magic == protocol::kBlankMagic || (magic == 0 && size == 0)))
         return {};
       if (size < kFrameBytes || size > file.bytes - at) return stop(file, at, "there is no entry");
       if (!file.has_entries || magic != kPaddingEntry) {
-        const auto bytes = window.view(at, size);
-        if (!bytes) return std::unexpected(bytes.error());
-        GANTRY_TRY(file.has_entries ? read_entry(file, at, *bytes)
-                                    : read_records(file, at, *bytes));
+        const auto bytes = GANTRY_TRY(window.view(at, size));
+        GANTRY_TRY(file.has_entries ? read_entry(file, at, bytes) : read_records(file, at, bytes));
         if (stop_) return {};
         end_.position = file.begin + at + size;
       }
@@ -174,9 +168,8 @@ Result<DledgerLog> DledgerLog::open(io::FileSystem& files, const std::string& ro
 }
 
 Result<void> DledgerLog::add_files(const std::string& directory, bool has_entries) {
-  const auto found = numbered_files(*file_system_, directory);
-  if (!found) return std::unexpected(found.error());
-  for (const auto& [path, begin, bytes] : *found) {
+  const auto found = GANTRY_TRY(numbered_files(*file_system_, directory));
+  for (const auto& [path, begin, bytes] : found) {
     const bool continues = !files_.empty() && files_.back().has_entries == has_entries;
     if (continues && (LogPosition(begin) != files_end() || bytes != file_bytes())) {
       return make_error(ErrorCode::kCorrupt,

@@ -10,19 +10,17 @@ namespace gantry::cli {
 
 Result<std::vector<io::DirectoryEntry>> list_if_present(io::FileSystem& files,
                                                         const std::string& directory) {
-  const auto present = files.exists(directory);
-  if (!present) return std::unexpected(present.error());
-  if (!*present) return {};
+  const auto present = GANTRY_TRY(files.exists(directory));
+  if (!present) return {};
   return files.list(directory);
 }
 
 Result<std::vector<NumberedFile>> numbered_files(io::FileSystem& files,
                                                  const std::string& directory) {
   constexpr std::size_t kDigits = 20;
-  const auto entries = list_if_present(files, directory);
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(list_if_present(files, directory));
   std::vector<NumberedFile> found;
-  for (const auto& [name, bytes, is_directory] : *entries) {
+  for (const auto& [name, bytes, is_directory] : entries) {
     const std::int64_t begin = parse_integer<std::int64_t>(name).value_or(-1);
     if (is_directory || bytes == 0 || name.size() != kDigits || begin < 0) continue;
     found.push_back({directory + '/' + name, begin, bytes});

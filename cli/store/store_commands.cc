@@ -157,18 +157,15 @@ void report_conversion(Context& context, const ConvertOptions& options, const Dl
 Outcome convert_store(Context& context, const ConvertOptions& options) {
   io::FileSystem& files = io::posix_file_system();
   if (auto checked = check_paths(options); !checked) return checked;
-  const auto source_lock = lock_if_used(files, options.source);
-  if (!source_lock) return std::unexpected(source_lock.error());
-  const auto target_lock = lock_if_used(files, options.target);
-  if (!target_lock) return std::unexpected(target_lock.error());
+  const auto source_lock = GANTRY_TRY(lock_if_used(files, options.source));
+  const auto target_lock = GANTRY_TRY(lock_if_used(files, options.target));
   MigrationFindings findings = check_store(files, options.source);
   for (const MigrationFinding& finding : findings) {
     if (finding.verdict == Verdict::kBlocks)
       return fail(ExitCode::kFailed, Cause::kForeignStore, finding.what, finding.remedy);
   }
   std::erase_if(findings, [](const auto& finding) { return finding.verdict == Verdict::kConvert; });
-  const auto directory = find_dledger_directory(files, options);
-  if (!directory) return std::unexpected(directory.error());
+  const auto directory = GANTRY_TRY(find_dledger_directory(files, options));
   const auto failure = [](const Error& error) {
     if (error.code != ErrorCode::kCorrupt)
       return fail(ExitCode::kFailed, cause_of(error), error.message);
@@ -176,8 +173,8 @@ Outcome convert_store(Context& context, const ConvertOptions& options) {
                 "Convert the store of another member.");
   };
   const auto log =
-      DledgerLog::open(files, options.source, *directory,
-                       names_log_files(files, options) ? options.log : *directory + "/data");
+      DledgerLog::open(files, options.source, directory,
+                       names_log_files(files, options) ? options.log : directory + "/data");
   if (!log) return failure(log.error());
   if (!log->other_leader().empty()) {
     context.warn(fmt::format("this member voted for {} last, whose store may have newer messages",

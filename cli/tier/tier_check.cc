@@ -40,9 +40,8 @@ Result<void> verify_newest_point(bucket::Bucket& bucket, const std::string& line
     if (error.code != ErrorCode::kNotFound) check.damaged.push_back({name, error.message});
     return {};
   };
-  const auto points = backup::list_recovery_points(bucket, folder);
-  if (!points) return std::unexpected(points.error());
-  const auto newest = backup::newest_point(bucket, folder, *points);
+  const auto points = GANTRY_TRY(backup::list_recovery_points(bucket, folder));
+  const auto newest = backup::newest_point(bucket, folder, points);
   if (!newest) return {};
   const auto manifest = backup::Manifest::read(bucket, folder + newest->manifest);
   if (!manifest) return note(folder + newest->manifest, manifest.error());
@@ -61,25 +60,23 @@ Result<void> verify_newest_point(bucket::Bucket& bucket, const std::string& line
 
 // The set goes on meanwhile, so the catalog is read before and after the listing.
 Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads) {
-  const auto before = read_catalog(leader);
-  if (!before) return std::unexpected(before.error());
-  if (before->staged_count > 0) {
+  const auto before = GANTRY_TRY(read_catalog(leader));
+  if (before.staged_count > 0) {
     return make_error(
         ErrorCode::kBusy,
-        fmt::format("{} restored segments are not in the bucket yet", before->staged_count));
+        fmt::format("{} restored segments are not in the bucket yet", before.staged_count));
   }
-  const auto objects = bucket.list("");
-  if (!objects) return std::unexpected(objects.error());
-  if (!before->segments.empty() &&
-      std::ranges::count(*objects, "owner", &bucket::Object::name) == 0) {
+  const auto objects = GANTRY_TRY(bucket.list(""));
+  if (!before.segments.empty() &&
+      std::ranges::count(objects, "owner", &bucket::Object::name) == 0) {
     return make_error(ErrorCode::kNotFound, Cause::kForeignBucket,
                       "this place has no object `owner`: it is the wrong one, or was emptied");
   }
-  tier::UploadSizes found_bytes = tier::sizes_by_upload(*objects);
+  tier::UploadSizes found_bytes = tier::sizes_by_upload(objects);
 
   TierCheck check;
-  check.segments = std::ssize(before->segments);
-  for (const protocol::ListedSegment& s : before->segments) {
+  check.segments = std::ssize(before.segments);
+  for (const protocol::ListedSegment& s : before.segments) {
     if (found_bytes[s.upload] != s.stored_bytes) {
       check.damaged.push_back({s.upload, fmt::format("its objects have {} bytes instead of {}",
                                                      found_bytes[s.upload], s.stored_bytes)});
@@ -94,24 +91,23 @@ Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, boo
     }
   }
 
-  const auto after = read_catalog(leader);
-  if (!after) return std::unexpected(after.error());
-  std::set<std::string> known(after->unused_uploads.begin(), after->unused_uploads.end()), live;
-  for (const protocol::ListedSegment& segment : after->segments) live.insert(segment.upload);
+  const auto after = GANTRY_TRY(read_catalog(leader));
+  std::set<std::string> known(after.unused_uploads.begin(), after.unused_uploads.end()), live;
+  for (const protocol::ListedSegment& segment : after.segments) live.insert(segment.upload);
   std::erase_if(check.damaged, [&](const auto& damage) { return !live.contains(damage.upload); });
   known.merge(live);
-  known.insert(before->unused_uploads.begin(), before->unused_uploads.end());
-  for (const protocol::ListedSegment& segment : before->segments) known.insert(segment.upload);
-  for (const bucket::Object& object : *objects) {
+  known.insert(before.unused_uploads.begin(), before.unused_uploads.end());
+  for (const protocol::ListedSegment& segment : before.segments) known.insert(segment.upload);
+  for (const bucket::Object& object : objects) {
     if (!object.name.contains("/segments/") || known.contains(upload_of(object))) continue;
     const std::string lineage = object.name.substr(0, object.name.find('/'));
-    if (lineage == after->lineage) {
+    if (lineage == after.lineage) {
       check.orphans.push_back(object);
     } else {
       check.other_lineages[lineage] += object.bytes;
     }
   }
-  if (reads) GANTRY_TRY(verify_newest_point(bucket, after->lineage, check));
+  if (reads) GANTRY_TRY(verify_newest_point(bucket, after.lineage, check));
   return check;
 }
 

@@ -49,8 +49,7 @@ std::vector<std::string> tier_notes(const protocol::TierStatus& status) {
 }
 
 Outcome show_tier_status(Context& context, const TierOptions& options) {
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
   Table table({{"BROKER"},
                {"STATE"},
                {"LOCAL", Align::kRight},
@@ -61,7 +60,7 @@ Outcome show_tier_status(Context& context, const TierOptions& options) {
                {"RECOVERY POINT"}});
   Json sets = Json::array();
   std::string notes, errors;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     const auto s = context.broker(leader.address).tier_status();
     if (!s) return fail(s.error());
     const std::string state = !s->enabled ? "off" : s->error.empty() ? "ok" : "failing";
@@ -133,10 +132,9 @@ void print_tier_check(Context& context, const std::string& set, const TierCheck&
 }
 
 Outcome run_tier_check(Context& context, const TierOptions& options) {
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
   std::size_t damaged = 0;
-  for (const BrokerNode& leader : *leaders) {
+  for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
     const auto status = broker.tier_status();
     if (!status) return fail(status.error());
@@ -164,9 +162,8 @@ Outcome run_tier_drop(Context& context, const TierOptions& options) {
   if (!options.accepts_loss || options.sets.broker.empty()) {
     return bad_usage("dropping a segment loses its messages, and needs --broker and --accept-loss");
   }
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
-  if (const auto done = context.broker(leaders->front().address).drop_segment(options.upload);
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
+  if (const auto done = context.broker(leaders.front().address).drop_segment(options.upload);
       !done) {
     return fail(done.error());
   }
@@ -182,9 +179,8 @@ Outcome run_skip_corrupt(Context& context, const TierOptions& options) {
     return bad_usage(
         "skipping corrupt records loses their messages, and needs --broker and --accept-loss");
   }
-  const auto leaders = context.masters(options.sets);
-  if (!leaders) return std::unexpected(leaders.error());
-  if (const auto done = context.broker(leaders->front().address).skip_corrupt(); !done) {
+  const auto leaders = GANTRY_TRY(context.masters(options.sets));
+  if (const auto done = context.broker(leaders.front().address).skip_corrupt(); !done) {
     return fail(done.error());
   }
   context.env.out << (context.options.json

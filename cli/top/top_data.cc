@@ -55,9 +55,8 @@ std::vector<std::string> names_at(const std::string& broker, const Entries& entr
 
 Outcome TopData::refresh(std::chrono::milliseconds budget) {
   const std::int64_t begin_us = now_us();
-  const auto nodes = context_.brokers();
-  if (!nodes) return std::unexpected(nodes.error());
-  refresh_sets(*nodes);
+  const auto nodes = GANTRY_TRY(context_.brokers());
+  refresh_sets(nodes);
   // Empty tables would look like an empty cluster.
   const auto refusing = std::ranges::find_if(sets_, is_access_refusal, &SetRow::error);
   if (leaders_.empty() && refusing != sets_.end()) return fail_for_cluster(refusing->error);
@@ -121,18 +120,16 @@ void TopData::ask_leader(SetRow& set) {
 Outcome TopData::refresh_names() {
   std::vector<BrokerNode> leaders;
   for (const auto& [name, node] : leaders_) leaders.push_back(node);
-  auto topics = collect_topics(context_, leaders);
-  if (!topics) return std::unexpected(topics.error());
-  keep_own_topics(*topics);
-  auto groups = collect_groups(context_, leaders);
-  if (!groups) return std::unexpected(groups.error());
-  std::erase_if(*groups, [](const auto& entry) { return is_system_group(entry.first); });
-  take_names(topics_, *topics, [](const ListedTopic& topic) {
+  auto topics = GANTRY_TRY(collect_topics(context_, leaders));
+  keep_own_topics(topics);
+  auto groups = GANTRY_TRY(collect_groups(context_, leaders));
+  std::erase_if(groups, [](const auto& entry) { return is_system_group(entry.first); });
+  take_names(topics_, topics, [](const ListedTopic& topic) {
     std::vector<std::string> names;
     for (const auto& [broker, config] : topic.brokers) names.push_back(broker);
     return names;
   });
-  take_names(groups_, *groups, [](const GroupInfo& group) {
+  take_names(groups_, groups, [](const GroupInfo& group) {
     std::vector<std::string> names;
     for (const BrokerNode& node : group.brokers) names.push_back(node.name);
     return names;

@@ -199,13 +199,11 @@ bool wait_for_registration(Context& context) {
 }
 
 Result<void> follow_java_options(Context& context, UpOptions& options) {
-  const auto properties = process::read_java_properties({});
-  if (!properties) return std::unexpected(properties.error());
+  const auto properties = GANTRY_TRY(process::read_java_properties({}));
   config::Inputs inputs{.overrides = options.settings};
-  const auto notes =
-      process::apply_external_security(process::RocketmqScript::kBroker, *properties, inputs);
-  if (!notes) return std::unexpected(notes.error());
-  for (const std::string& note : *notes) context.warn(note);
+  const auto notes = GANTRY_TRY(
+      process::apply_external_security(process::RocketmqScript::kBroker, properties, inputs));
+  for (const std::string& note : notes) context.warn(note);
   options.settings = std::move(inputs.overrides);
   return {};
 }
@@ -214,8 +212,7 @@ Outcome up(Context& context, UpOptions options) {
   if (const auto followed = follow_java_options(context, options); !followed) {
     return fail(ExitCode::kUsage, Cause::kBadConfiguration, followed.error().message);
   }
-  const auto lock = lock_data(options);
-  if (!lock) return std::unexpected(lock.error());
+  const auto lock = GANTRY_TRY(lock_data(options));
   if (auto ready = prepare(options); !ready) return ready;
   options.settings =
       merged(prepare_demo_settings(options.data, options.demo, options.settings), options.settings);

@@ -63,10 +63,9 @@ Result<std::vector<Rule>> rules_of(const protocol::AclInfo& info) {
       return invalid("policy", policy.type, "Custom or Default");
     }
     for (const protocol::AclRuleInfo& entry : policy.rules) {
-      auto rule = rule_of(entry);
-      if (!rule) return std::unexpected(std::move(rule).error());
-      rule->by_default = by_default;
-      rules.push_back(*std::move(rule));
+      auto rule = GANTRY_TRY(rule_of(entry));
+      rule.by_default = by_default;
+      rules.push_back(std::move(rule));
     }
   }
   if (rules.empty()) return make_error(ErrorCode::kInvalidArgument, "there are no rules in it");

@@ -33,9 +33,8 @@ Result<lineage::Relation> relate_to_backup(Source& source, const Source::Extent&
   const Piece& last = before.log.back();
   if (before.is_damaged || last.position < extent.begin || last.end() > extent.end)
     return lineage::relate(extent.lineage, saved);
-  const auto there = source.read_log(last.position, last.bytes);
-  if (!there) return std::unexpected(there.error());
-  if (Piece::of(last.position, *there) == last)
+  const auto there = GANTRY_TRY(source.read_log(last.position, last.bytes));
+  if (Piece::of(last.position, there) == last)
     return lineage::relate(extent.lineage, saved, LogPosition(last.end()));
   lineage::Relation relation = lineage::relate(extent.lineage, saved);
   if (!relation.continues()) return relation;
@@ -44,9 +43,8 @@ Result<lineage::Relation> relate_to_backup(Source& source, const Source::Extent&
 
 Result<void> check_may_replace(Source& source, const Source::Extent& extent, Archive& archive,
                                const Manifest& before) {
-  const auto relation = relate_to_backup(source, extent, archive, before);
-  if (!relation) return std::unexpected(relation.error());
-  const auto allowed = lineage::may_delete({lineage::Successor{*relation}});
+  const auto relation = GANTRY_TRY(relate_to_backup(source, extent, archive, before));
+  const auto allowed = lineage::may_delete({lineage::Successor{relation}});
   if (allowed) return {};
   return make_error(ErrorCode::kConflict, Cause::kOtherBackup,
                     fmt::format("the log of {} does not continue the existing backup: {}",
@@ -144,9 +142,9 @@ class Run {
 
   Result<void> fill_pool(std::string_view snapshot) {
     const auto segments = segments_in(snapshot);
-    const auto objects = segments ? options_.pool->list("") : std::unexpected(segments.error());
-    if (!objects) return std::unexpected(objects.error());
-    tier::UploadSizes pooled = tier::sizes_by_upload(*objects);
+    const auto objects =
+        GANTRY_TRY(segments ? options_.pool->list("") : std::unexpected(segments.error()));
+    tier::UploadSizes pooled = tier::sizes_by_upload(objects);
     std::int64_t all_bytes = 0;
     for (const state::Segment& segment : *segments) all_bytes += segment.stored_bytes;
     for (const state::Segment& segment : *segments) {
@@ -198,17 +196,15 @@ class Run {
   Result<void> replace_missing() {
     for (const Piece& piece : result_.manifest.log) {
       GANTRY_TRY(note_progress(piece.position, extent_.end));
-      const auto is_there = archive_.has(piece.name());
-      if (!is_there) return std::unexpected(is_there.error());
-      if (*is_there) continue;
-      const auto bytes = source_.read_log(piece.position, piece.bytes);
-      if (!bytes) return std::unexpected(bytes.error());
-      if (Piece::of(piece.position, *bytes) != piece) {
+      const auto is_there = GANTRY_TRY(archive_.has(piece.name()));
+      if (is_there) continue;
+      const auto bytes = GANTRY_TRY(source_.read_log(piece.position, piece.bytes));
+      if (Piece::of(piece.position, bytes) != piece) {
         return make_error(ErrorCode::kCorrupt,
                           fmt::format("the object {} is missing, and {} has other bytes there",
                                       piece.name(), source_.address()));
       }
-      GANTRY_TRY(archive_.put(piece.name(), *bytes));
+      GANTRY_TRY(archive_.put(piece.name(), bytes));
       result_.warnings.push_back(
           fmt::format("the object {} was missing, and is copied again", piece.name()));
     }
@@ -287,19 +283,18 @@ bool has_own_copy(const Manifest& older, const state::Segment& segment) {
 }
 
 Result<BackedUp> back_up(Source& source, Archive& archive, const BackUpOptions& options) {
-  const auto extent = source.extent();
-  if (!extent) return std::unexpected(extent.error());
-  if (extent->set != options.set) {
+  const auto extent = GANTRY_TRY(source.extent());
+  if (extent.set != options.set) {
     return make_error(ErrorCode::kInvalidArgument,
-                      fmt::format("{} is a member of {}", source.address(), extent->set));
+                      fmt::format("{} is a member of {}", source.address(), extent.set));
   }
   const auto before = Manifest::read(archive);
   if (!before && before.error().code != ErrorCode::kNotFound)
     return std::unexpected(before.error());
-  if (before) GANTRY_TRY(check_may_replace(source, *extent, archive, *before));
+  if (before) GANTRY_TRY(check_may_replace(source, extent, archive, *before));
   if (before && options.pool == nullptr && !options.tier_place.empty())
-    GANTRY_TRY(check_local_only(archive, *before, extent->begin));
-  return Run(source, archive, options, *extent, before.value_or(Manifest())).carry_out();
+    GANTRY_TRY(check_local_only(archive, *before, extent.begin));
+  return Run(source, archive, options, extent, before.value_or(Manifest())).carry_out();
 }
 
 }  // namespace gantry::backup

@@ -87,15 +87,13 @@ class Carrier {
 Result<void> carry_over(Archive& archive, const Earlier& earlier, LogPosition begin,
                         const state::StateMachine& state, LogExtension& log) {
   const auto text = earlier.queue_ends.read(archive);
-  auto ends = text ? QueueEnds::decode(*text) : std::unexpected(text.error());
-  if (!ends) return std::unexpected(std::move(ends).error());
-  Carrier carrier(state, log, *std::move(ends), LogPosition(earlier.dedup_from));
+  auto ends = GANTRY_TRY(text ? QueueEnds::decode(*text) : std::unexpected(text.error()));
+  Carrier carrier(state, log, std::move(ends), LogPosition(earlier.dedup_from));
   GANTRY_TRY(carrier.record_queue_ends());
   for (const Piece& piece : earlier.records) {
-    const auto records = piece.read(archive);
-    if (!records) return std::unexpected(records.error());
-    GANTRY_TRY(for_each_record(*records,
-                               [&](const auto& record) { return carrier.take_earlier(record); }));
+    const auto records = GANTRY_TRY(piece.read(archive));
+    GANTRY_TRY(
+        for_each_record(records, [&](const auto& record) { return carrier.take_earlier(record); }));
   }
   GANTRY_TRY(carrier.move_later_delays(begin));
   return log.append(state::trim_log_command(log.stamp(), begin));

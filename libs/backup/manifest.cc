@@ -103,9 +103,8 @@ std::vector<Piece> Manifest::pieces() const {
 }
 
 Result<Manifest> Manifest::read(Archive& archive, const std::string& name) {
-  const auto text = archive.get(name);
-  if (!text) return std::unexpected(text.error());
-  auto manifest = protocol::decode_body<Manifest>(name, *text);
+  const auto text = GANTRY_TRY(archive.get(name));
+  auto manifest = protocol::decode_body<Manifest>(name, text);
   if (manifest && manifest->format != (manifest->earlier ? kFormatWithEarlier : 1)) {
     return make_error(
         ErrorCode::kUnsupported,

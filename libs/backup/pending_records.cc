@@ -39,10 +39,9 @@ bool PendingRecords::is_in_dedup_window(const protocol::RecordView& record) cons
 Result<void> for_each_record(std::string_view records,
                              const std::function<Result<void>(const protocol::RecordView&)>& take) {
   while (!records.empty()) {
-    const auto record = protocol::decode_record(records);
-    if (!record) return std::unexpected(record.error());
-    GANTRY_TRY(take(*record));
-    records.remove_prefix(record->total_size);
+    const auto record = GANTRY_TRY(protocol::decode_record(records));
+    GANTRY_TRY(take(record));
+    records.remove_prefix(record.total_size);
   }
   return {};
 }

@@ -16,9 +16,8 @@ using protocol::kBackupPieceBytes;
 Result<std::string> read_log_piece(const replog::LogFiles& files, std::int64_t at,
                                    std::int64_t size) {
   std::string bytes(static_cast<std::size_t>(size), '\0');
-  const auto got = files.read(LogPosition(at), bytes);
-  if (!got) return std::unexpected(got.error());
-  if (*got == bytes.size()) return bytes;
+  const auto got = GANTRY_TRY(files.read(LogPosition(at), bytes));
+  if (got == bytes.size()) return bytes;
   return make_error(ErrorCode::kCorrupt, Cause::kDamagedLog,
                     fmt::format("the log file at {} is too short", at));
 }
@@ -33,9 +32,8 @@ Result<std::string> read_again(const replog::LogFiles& file, Archive& archive, c
 }  // namespace
 
 Result<void> PointWriter::load() {
-  const auto points = list_recovery_points(*archive_);
-  if (!points) return std::unexpected(points.error());
-  if (const auto newest = newest_point(*archive_, {}, *points)) {
+  const auto points = GANTRY_TRY(list_recovery_points(*archive_));
+  if (const auto newest = newest_point(*archive_, {}, points)) {
     auto manifest = Manifest::read(*archive_, newest->manifest);
     if (!manifest && manifest.error().code == ErrorCode::kUnavailable)
       return std::unexpected(manifest.error());
@@ -119,9 +117,7 @@ Result<void> PointWriter::extract_pending(const File& file, const Source& source
   const auto take = [&](const protocol::RecordView& record) -> Result<void> {
     if (!source.pending.waits(record) && !source.pending.is_in_dedup_window(record)) return {};
     if (std::ssize(unsealed_.append(record.bytes)) < kBackupPieceBytes) return {};
-    const auto piece = put(record.position.v, std::exchange(unsealed_, {}));
-    if (!piece) return std::unexpected(piece.error());
-    pending_.push_back(*piece);
+    pending_.push_back(GANTRY_TRY(put(record.position.v, std::exchange(unsealed_, {}))));
     return {};
   };
   auto before = std::pair(pending_, unsealed_);
@@ -142,18 +138,14 @@ Result<void> PointWriter::copy_log(const replog::LogFiles& file, LogPosition end
   for (std::int64_t at = from.v; at < to.v; at = pieces.back().end()) {
     const std::int64_t chunk = at - (at - file.begin().v) % kBackupPieceBytes;
     const std::int64_t chunk_end = std::min(chunk + kBackupPieceBytes, file.end().v);
-    auto bytes = read_log_piece(file, at, std::min(chunk_end, to.v) - at);
-    if (!bytes) return std::unexpected(bytes.error());
+    auto bytes = GANTRY_TRY(read_log_piece(file, at, std::min(chunk_end, to.v) - at));
     for (; !pieces.empty() && pieces.back().position >= chunk; pieces.pop_back()) {
-      if (to.v < chunk_end && pieces.back().bytes > 2 * std::ssize(*bytes)) break;
-      const auto earlier = read_again(file, *archive_, pieces.back());
-      if (!earlier) return std::unexpected(earlier.error());
-      bytes->insert(0, *earlier);
+      if (to.v < chunk_end && pieces.back().bytes > 2 * std::ssize(bytes)) break;
+      const auto earlier = GANTRY_TRY(read_again(file, *archive_, pieces.back()));
+      bytes.insert(0, earlier);
       at = pieces.back().position;
     }
-    const auto piece = put(at, *bytes);
-    if (!piece) return std::unexpected(piece.error());
-    pieces.push_back(*piece);
+    pieces.push_back(GANTRY_TRY(put(at, bytes)));
   }
   log_[file.begin()] = std::move(pieces);
   return {};
@@ -181,9 +173,7 @@ Result<void> PointWriter::finish(const Source& source, Manifest manifest, std::s
                                  const std::optional<QueueEnds>& ends) {
   const auto store = [this](LogPosition position, std::string_view bytes,
                             Piece& piece) -> Result<void> {
-    const auto stored = put(position.v, bytes);
-    if (!stored) return std::unexpected(stored.error());
-    piece = *stored;
+    piece = GANTRY_TRY(put(position.v, bytes));
     return {};
   };
   LogPosition last;
@@ -216,10 +206,9 @@ Result<void> PointWriter::finish(const Source& source, Manifest manifest, std::s
 
 Result<KeptPoints> PointWriter::prune(const lineage::Lineage& live,
                                       const PointRetention& retention) {
-  const auto listed = archive_->list("");
-  if (!listed) return std::unexpected(listed.error());
+  const auto listed = GANTRY_TRY(archive_->list(""));
   std::set<std::string> objects, needed = stored_;
-  for (const bucket::Object& object : *listed) objects.insert(object.name);
+  for (const bucket::Object& object : listed) objects.insert(object.name);
   if (newest_) {
     needed.insert(RecoveryPoint::of(*newest_).manifest);
     for (const Piece& piece : newest_->pieces()) needed.insert(piece.name());

@@ -12,11 +12,10 @@ namespace {
 
 Result<void> verify(std::string_view bytes, std::int64_t position, bool is_own) {
   using enum protocol::ChecksumPolicy;
-  const auto record = protocol::decode_record(bytes);
-  if (!record) return std::unexpected(record.error());
-  if (record->position.v != position)
+  const auto record = GANTRY_TRY(protocol::decode_record(bytes));
+  if (record.position.v != position)
     return make_error(ErrorCode::kCorrupt, "the record is at the wrong position");
-  return protocol::verify_checksum(*record, is_own ? kRecordChecksum : kBodyCrc);
+  return protocol::verify_checksum(record, is_own ? kRecordChecksum : kBodyCrc);
 }
 
 }  // namespace

@@ -41,10 +41,9 @@ std::optional<RecoveryPoint> RecoveryPoint::named(std::string_view name) {
 
 Result<std::vector<RecoveryPoint>> list_recovery_points(Archive& archive,
                                                         const std::string& folder) {
-  const auto objects = archive.list(folder + std::string(kPointsFolder));
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects = GANTRY_TRY(archive.list(folder + std::string(kPointsFolder)));
   std::vector<RecoveryPoint> points;
-  for (const bucket::Object& object : *objects) {
+  for (const bucket::Object& object : objects) {
     if (auto point = RecoveryPoint::named(object.name.substr(folder.size())))
       points.push_back(*std::move(point));
   }
@@ -162,14 +161,12 @@ Result<std::vector<RecoveryPoint>> erase_former_points(Archive& archive, lineage
   PointPruner pruner;
   // One call finds the points, the next their pieces, and the third deletes those.
   for (int call = 1;; ++call) {
-    const auto listed = archive.list("");
-    if (!listed) return std::unexpected(listed.error());
+    const auto listed = GANTRY_TRY(archive.list(""));
     std::set<std::string> objects;
-    for (const bucket::Object& object : *listed) objects.insert(object.name);
-    const auto kept = pruner.prune(archive, objects, live, {0, INT64_MAX, false}, {});
-    if (!kept) return std::unexpected(kept.error());
-    if (kept->stranded.empty() && !objects.empty()) GANTRY_TRY(archive.remove_folder(""));
-    if (kept->stranded.empty() || call == 3) return kept->stranded;
+    for (const bucket::Object& object : listed) objects.insert(object.name);
+    const auto kept = GANTRY_TRY(pruner.prune(archive, objects, live, {0, INT64_MAX, false}, {}));
+    if (kept.stranded.empty() && !objects.empty()) GANTRY_TRY(archive.remove_folder(""));
+    if (kept.stranded.empty() || call == 3) return kept.stranded;
   }
 }
 

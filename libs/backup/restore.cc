@@ -29,15 +29,12 @@ Result<void> write_log(io::FileSystem& files, const std::string& directory, Arch
       return make_error(ErrorCode::kUnavailable, "the restore was interrupted");
     const std::int64_t offset = piece.position % manifest.file_bytes;
     if (offset == 0) {
-      auto opened = files.open(directory + '/' + replog::position_file_name(piece.position),
-                               io::OpenMode::kCreate);
-      if (!opened) return std::unexpected(opened.error());
-      file = *std::move(opened);
+      file = GANTRY_TRY(files.open(directory + '/' + replog::position_file_name(piece.position),
+                                   io::OpenMode::kCreate));
       GANTRY_TRY(file->allocate(manifest.file_bytes));
     }
-    const auto bytes = piece.read(archive);
-    if (!bytes) return std::unexpected(bytes.error());
-    GANTRY_TRY(file->write_at(offset, *bytes));
+    const auto bytes = GANTRY_TRY(piece.read(archive));
+    GANTRY_TRY(file->write_at(offset, bytes));
     if (piece.end() % manifest.file_bytes == 0 || piece == manifest.log.back())
       GANTRY_TRY(file->sync());
   }
@@ -51,25 +48,23 @@ Result<void> write_identity(io::FileSystem& files, const std::string& path,
                             std::vector<raft::Recovery> recoveries) {
   bool created = false;
   const auto file =
-      replog::HardStateFile::open(files, path, manifest.file_bytes, self.id, &created);
-  if (!file) return std::unexpected(file.error());
-  replog::HardState state = (*file)->state();
+      GANTRY_TRY(replog::HardStateFile::open(files, path, manifest.file_bytes, self.id, &created));
+  replog::HardState state = file->state();
   state.term = Term(manifest.term + kTermsAhead);
   state.recovered.put(self);
   state.recovered.recoveries = std::move(recoveries);
-  return (*file)->save(std::move(state));
+  return file->save(std::move(state));
 }
 
 Result<void> write_checkpoint(io::FileSystem& files, const std::string& path,
                               const Manifest& manifest, LogPosition end) {
-  const auto file = replog::CheckpointFile::open(files, path);
-  if (!file) return std::unexpected(file.error());
+  const auto file = GANTRY_TRY(replog::CheckpointFile::open(files, path));
   replog::Checkpoint checkpoint;
   checkpoint.durable = checkpoint.committed = end;
   checkpoint.queues_applied = checkpoint.index_applied = checkpoint.index_from =
       LogPosition(manifest.log.front().position);
   checkpoint.clean = true;
-  return (*file)->save(std::move(checkpoint));
+  return file->save(std::move(checkpoint));
 }
 
 // The owner comes last before the new lineage, because tierTakeOver refers to that one.
@@ -94,9 +89,8 @@ Lineages add_lineage(const std::string& first, const std::vector<std::string>& o
 
 Result<void> write_state(io::FileSystem& files, const std::string& raft, Archive& archive,
                          const Manifest& manifest, state::StateMachine& state) {
-  auto snapshot = manifest.state.read(archive);
-  if (!snapshot) return std::unexpected(snapshot.error());
-  const io::Spool body(*std::move(snapshot));
+  auto snapshot = GANTRY_TRY(manifest.state.read(archive));
+  const io::Spool body(std::move(snapshot));
   GANTRY_TRY(state.load_snapshot_in_place(body));
   GANTRY_TRY(io::create_directories_durably(files, raft));
   return state::SnapshotStore(files, raft).save(LogPosition(manifest.state.position), body);
@@ -107,28 +101,26 @@ Result<Restored> write_store(io::FileSystem& files, const std::string& store, Ar
   const std::string raft = store + "/raft";
   state::StateMachine state;
   GANTRY_TRY(write_state(files, raft, archive, manifest, state));
-  auto group = raft::Membership::decode(manifest.membership);
-  if (!group) return std::unexpected(group.error());
-  const Lineages lineages = add_lineage(state.tier().id(), options.owners, group->recoveries);
+  auto group = GANTRY_TRY(raft::Membership::decode(manifest.membership));
+  const Lineages lineages = add_lineage(state.tier().id(), options.owners, group.recoveries);
   const raft::Member self{replog::make_member_uuid(), options.raft_address, 1, true};
-  GANTRY_TRY(write_identity(files, raft + "/hardstate", manifest, self, group->recoveries));
+  GANTRY_TRY(write_identity(files, raft + "/hardstate", manifest, self, group.recoveries));
   GANTRY_TRY(write_log(files, store + "/commitlog", archive, manifest, options.on_progress));
 
-  const auto log_files = replog::LogFiles::open(files, {store + "/commitlog", manifest.file_bytes});
-  if (!log_files) return std::unexpected(log_files.error());
-  LogExtension log(**log_files, manifest, state);
+  const auto log_files =
+      GANTRY_TRY(replog::LogFiles::open(files, {store + "/commitlog", manifest.file_bytes}));
+  LogExtension log(*log_files, manifest, state);
   Restored restored;
   restored.groups_to_reset = state::groups_with_own_offsets(state);
   if (state.tier().is_enabled()) {
     restored.tier_settings = state.tier().settings();
     GANTRY_TRY(log.open(self.id));
     if (manifest.earlier)
-      GANTRY_TRY(carry_over(archive, *manifest.earlier, (*log_files)->begin(), state, log));
+      GANTRY_TRY(carry_over(archive, *manifest.earlier, log_files->begin(), state, log));
     GANTRY_TRY(restore_segments({store, manifest, state, lineages, options}, log, restored));
   }
-  const auto end = log.sync();
-  if (!end) return std::unexpected(end.error());
-  GANTRY_TRY(write_checkpoint(files, raft + "/checkpoint", manifest, *end));
+  const auto end = GANTRY_TRY(log.sync());
+  GANTRY_TRY(write_checkpoint(files, raft + "/checkpoint", manifest, end));
   GANTRY_TRY(files.sync_directory(raft));
   return restored;
 }

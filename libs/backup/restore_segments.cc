@@ -37,9 +37,9 @@ Result<void> inherit_segments(const SegmentRestore& job, LogExtension& log, Rest
         segments.size()));
     return {};
   }
-  const auto absent = tier::find_absent(*job.options.tier, job.lineages.original, segments);
-  if (!absent) return std::unexpected(absent.error());
-  for (const tier::AbsentSegment& segment : *absent) {
+  const auto absent =
+      GANTRY_TRY(tier::find_absent(*job.options.tier, job.lineages.original, segments));
+  for (const tier::AbsentSegment& segment : absent) {
     if (segment.is_lost()) {
       restored.missing_segments.push_back(segment.upload);
       continue;
@@ -109,10 +109,9 @@ Result<void> restore_segments(const SegmentRestore& job, LogExtension& log, Rest
                     "--tier-place copies them to the bucket instead",
                     bytes >> 20));
   }
-  const auto staged = bucket::open_bucket(job.store, tier::kStagedFolder, {});
-  if (!staged) return std::unexpected(staged.error());
+  const auto staged = GANTRY_TRY(bucket::open_bucket(job.store, tier::kStagedFolder, {}));
   restored.staged_bytes = bytes;
-  return copy_segments(job, **staged, bytes, log, restored);
+  return copy_segments(job, *staged, bytes, log, restored);
 }
 
 }  // namespace gantry::backup

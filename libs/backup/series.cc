@@ -54,17 +54,16 @@ void describe(F& f, T& t) {
 }
 
 Result<void> Series::write(const SeriesEntry& entry) const {
-  const auto entries = open_("", kCatalog);
-  if (!entries) return std::unexpected(entries.error());
-  return (*entries)->put(entry_object(entry.name), protocol::encode_body(entry));
+  const auto entries = GANTRY_TRY(open_("", kCatalog));
+  return entries->put(entry_object(entry.name), protocol::encode_body(entry));
 }
 
 Result<std::vector<SeriesEntry>> Series::list() const {
   const auto entries = open_("", kCatalog);
-  const auto objects = entries ? (*entries)->list("") : std::unexpected(entries.error());
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects =
+      GANTRY_TRY(entries ? (*entries)->list("") : std::unexpected(entries.error()));
   std::vector<SeriesEntry> all;
-  for (const auto& [object, bytes] : *objects) {
+  for (const auto& [object, bytes] : objects) {
     if (!object.ends_with(kEntrySuffix)) continue;
     const std::string name = object.substr(0, object.size() - kEntrySuffix.size());
     if (!is_backup_name(name)) continue;
@@ -93,9 +92,9 @@ Result<Manifest> Series::manifest_of(const std::string& name, const std::string&
 
 Result<lineage::Lineage> Series::lineage_in(const std::string& name, const std::string& set) const {
   const auto opened = archive(name, set);
-  const auto manifest = opened ? Manifest::read(**opened) : std::unexpected(opened.error());
-  if (!manifest) return std::unexpected(manifest.error());
-  return read_lineage(**opened, *manifest);
+  const auto manifest =
+      GANTRY_TRY(opened ? Manifest::read(**opened) : std::unexpected(opened.error()));
+  return read_lineage(**opened, manifest);
 }
 
 Result<SeriesEntry> Series::latest(std::vector<SeriesEntry> all,
@@ -122,9 +121,8 @@ Result<SeriesEntry> Series::latest(std::vector<SeriesEntry> all,
 
 Result<SeriesEntry> Series::find(const std::string& name,
                                  const std::vector<std::string>& sets) const {
-  auto all = list();
-  if (!all) return std::unexpected(all.error());
-  if (const auto named = std::ranges::find(*all, name, &SeriesEntry::name); named != all->end()) {
+  auto all = GANTRY_TRY(list());
+  if (const auto named = std::ranges::find(all, name, &SeriesEntry::name); named != all.end()) {
     if (named->completed_ms != 0) return *named;
     const auto is_whole = [&](const std::string& set) {
       return manifest_of(name, set).has_value();
@@ -135,10 +133,10 @@ Result<SeriesEntry> Series::find(const std::string& name,
     }
     if (!named->damage.empty()) return make_error(ErrorCode::kCorrupt, named->damage);
   }
-  std::erase_if(*all, [](const SeriesEntry& entry) { return entry.completed_ms == 0; });
-  if (name == kLatest && !all->empty()) return latest(*std::move(all), sets);
+  std::erase_if(all, [](const SeriesEntry& entry) { return entry.completed_ms == 0; });
+  if (name == kLatest && !all.empty()) return latest(std::move(all), sets);
   std::string others;
-  for (const SeriesEntry& entry : *all | std::views::reverse)
+  for (const SeriesEntry& entry : all | std::views::reverse)
     others += (others.empty() ? "; it has " : ", ") + entry.name;
   return make_error(ErrorCode::kNotFound,
                     fmt::format("{} has no complete backup{}{}", place_,
@@ -153,10 +151,9 @@ Result<void> Series::begin(const std::string& name, const std::vector<std::strin
                                   "'-', '_' and '.', and none of {}, {} and {}",
                                   name, kBackupNameMax, kLatest, kCatalog, kPoolFolder));
   }
-  const auto all = list();
-  if (!all) return std::unexpected(all.error());
+  const auto all = GANTRY_TRY(list());
   SeriesEntry own;
-  for (const SeriesEntry& entry : *all) {
+  for (const SeriesEntry& entry : all) {
     if (entry.is_deleting) {
       GANTRY_TRY(remove(entry));
     } else if (entry.name == name) {
@@ -201,11 +198,10 @@ Result<void> Series::check_successors(const SeriesEntry& entry, const Saved& sav
   for (const auto& [set, kept] : saved) {
     const auto manifest = manifest_of(entry.name, set);
     if (!manifest && manifest.error().code == ErrorCode::kNotFound) continue;
-    const auto segments = manifest ? pool(set) : std::unexpected(manifest.error());
-    if (!segments) return std::unexpected(segments.error());
+    const auto segments = GANTRY_TRY(manifest ? pool(set) : std::unexpected(manifest.error()));
     for (const state::Segment& segment : kept.unread_segments) {
       if (!has_own_copy(*manifest, segment)) continue;
-      if (const auto read = tier::verify_segment(**segments, segment); !read) {
+      if (const auto read = tier::verify_segment(*segments, segment); !read) {
         return make_error(
             read.error().code,
             fmt::format("{}: {}; remove {}/{}/{}, so that the next run copies it again", set,
@@ -218,10 +214,9 @@ Result<void> Series::check_successors(const SeriesEntry& entry, const Saved& sav
 
 Result<void> Series::complete(const std::string& name, const Saved& saved,
                               std::int64_t now_ms) const {
-  auto all = list();
-  if (!all) return std::unexpected(all.error());
-  const auto own = std::ranges::find(*all, name, &SeriesEntry::name);
-  if (own == all->end() || own->is_deleting) {
+  auto all = GANTRY_TRY(list());
+  const auto own = std::ranges::find(all, name, &SeriesEntry::name);
+  if (own == all.end() || own->is_deleting) {
     return make_error(ErrorCode::kConflict,
                       fmt::format("the backup {} was deleted while it was made", name));
   }
@@ -233,7 +228,7 @@ Result<void> Series::complete(const std::string& name, const Saved& saved,
     if (!membership) continue;
     for (const raft::Member& member : membership->members) own->members.push_back(member.id);
   }
-  const auto newest_first = *all | std::views::reverse;
+  const auto newest_first = all | std::views::reverse;
   const auto earlier = std::ranges::find_if(newest_first, [&](const SeriesEntry& entry) {
     return entry.completed_ms != 0 && check_replaced(entry, saved).has_value();
   });
@@ -244,11 +239,10 @@ Result<void> Series::complete(const std::string& name, const Saved& saved,
 
 Result<Series::Pruned> Series::prune(const std::string& name, const Saved& saved, std::size_t keep,
                                      std::int64_t now_ms) const {
-  const auto all = list();
-  if (!all) return std::unexpected(all.error());
+  const auto all = GANTRY_TRY(list());
   Pruned pruned;
   std::size_t kept = 0, seen = 0;
-  for (const SeriesEntry& entry : *all | std::views::reverse) {
+  for (const SeriesEntry& entry : all | std::views::reverse) {
     if (!entry.damage.empty()) pruned.warnings.push_back(entry.damage);
     // Overlapping runs must not delete each other's backups, so only earlier ones count.
     if (entry.name == name) kept = seen = entry.completed_ms == 0 ? 0 : 1;
@@ -275,27 +269,24 @@ Result<void> Series::remove(SeriesEntry entry) const {
   entry.is_deleting = true;
   GANTRY_TRY(write(entry));
   for (const std::string& set : entry.sets) {
-    const auto opened = archive(entry.name, set);
-    if (!opened) return std::unexpected(opened.error());
-    GANTRY_TRY((*opened)->remove_folder(""));
+    const auto opened = GANTRY_TRY(archive(entry.name, set));
+    GANTRY_TRY(opened->remove_folder(""));
   }
-  const auto entries = open_("", kCatalog);
-  if (!entries) return std::unexpected(entries.error());
-  return (*entries)->remove(entry_object(entry.name));
+  const auto entries = GANTRY_TRY(open_("", kCatalog));
+  return entries->remove(entry_object(entry.name));
 }
 
 // A segment is part of the backups that list it, and goes with the last of them.
 Result<void> Series::sweep_pool(const std::string& set, std::int64_t now_ms) const {
   const auto segments = pool(set);
-  const auto objects = segments ? (*segments)->list("") : std::unexpected(segments.error());
-  if (!objects) return std::unexpected(objects.error());
-  tier::UploadSizes unused = tier::sizes_by_upload(*objects);
+  const auto objects =
+      GANTRY_TRY(segments ? (*segments)->list("") : std::unexpected(segments.error()));
+  tier::UploadSizes unused = tier::sizes_by_upload(objects);
   std::erase_if(unused, [](const auto& upload) { return !upload.first.contains("/segments/"); });
   if (unused.empty()) return {};
-  const auto entries = list();
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(list());
   std::vector<std::string> names = {""};
-  for (const SeriesEntry& entry : *entries) {
+  for (const SeriesEntry& entry : entries) {
     const bool is_damaged = !entry.damage.empty();
     if (entry.is_deleting || (!is_damaged && std::ranges::count(entry.sets, set) == 0)) continue;
     if (entry.completed_ms == 0 && !is_damaged && !is_abandoned(entry, now_ms)) return {};

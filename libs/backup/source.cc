@@ -29,34 +29,31 @@ Result<protocol::Command> Source::ask(const protocol::Command& request) {
 
 Result<void> Source::take(const protocol::Command& answer, std::string_view field,
                           std::int64_t& number) const {
-  const auto read = client::int_field(answer, field, address_);
-  if (!read) return std::unexpected(read.error());
-  number = *read;
+  number = GANTRY_TRY(client::int_field(answer, field, address_));
   return {};
 }
 
 Result<Source::Extent> Source::extent() {
-  const auto answer = ask(make_request(RequestCode::kReadLog, protocol::ReadLogHeader{}));
-  if (!answer) return std::unexpected(answer.error());
+  const auto answer =
+      GANTRY_TRY(ask(make_request(RequestCode::kReadLog, protocol::ReadLogHeader{})));
   Extent extent;
-  GANTRY_TRY(take(*answer, "begin", extent.begin));
-  GANTRY_TRY(take(*answer, "end", extent.end));
-  GANTRY_TRY(take(*answer, "fileBytes", extent.file_bytes));
-  GANTRY_TRY(take(*answer, "ownFrom", extent.own_from));
-  extent.set = answer->find("brokerName").value_or("");
-  auto terms = lineage::decode_terms(answer->find("terms").value_or(""));
-  if (!terms) return std::unexpected(terms.error());
-  const auto membership = raft::Membership::decode(answer->find("membership").value_or(""));
-  extent.lineage = lineage::lineage_of(membership.value_or(raft::Membership()), *std::move(terms),
+  GANTRY_TRY(take(answer, "begin", extent.begin));
+  GANTRY_TRY(take(answer, "end", extent.end));
+  GANTRY_TRY(take(answer, "fileBytes", extent.file_bytes));
+  GANTRY_TRY(take(answer, "ownFrom", extent.own_from));
+  extent.set = answer.find("brokerName").value_or("");
+  auto terms = GANTRY_TRY(lineage::decode_terms(answer.find("terms").value_or("")));
+  const auto membership = raft::Membership::decode(answer.find("membership").value_or(""));
+  extent.lineage = lineage::lineage_of(membership.value_or(raft::Membership()), std::move(terms),
                                        LogPosition(extent.end));
   if (extent.file_bytes > 0 && extent.begin >= 0) return extent;
   return make_error(ErrorCode::kCorrupt, address_ + " describes a log that cannot exist");
 }
 
 Result<std::string> Source::read_log(std::int64_t position, std::int64_t bytes) {
-  auto answer = ask(make_request(RequestCode::kReadLog, protocol::ReadLogHeader{position, bytes}));
-  if (!answer) return std::unexpected(answer.error());
-  if (std::ssize(answer->body) == bytes) return std::move(answer->body);
+  auto answer = GANTRY_TRY(
+      ask(make_request(RequestCode::kReadLog, protocol::ReadLogHeader{position, bytes})));
+  if (std::ssize(answer.body) == bytes) return std::move(answer.body);
   return make_error(ErrorCode::kCorrupt,
                     address_ + " sent a different number of bytes than requested");
 }
@@ -65,12 +62,11 @@ Result<std::string> Source::read_segment(const std::string& object, std::int64_t
                                          std::int64_t bytes) {
   std::string all;
   for (std::int64_t done = 0; done < bytes; done += protocol::kBackupPieceBytes) {
-    const auto answer = ask(
+    const auto answer = GANTRY_TRY(ask(
         make_request(RequestCode::kReadSegment,
                      protocol::ReadSegmentHeader{
-                         object, at + done, std::min(bytes - done, protocol::kBackupPieceBytes)}));
-    if (!answer) return std::unexpected(answer.error());
-    all += answer->body;
+                         object, at + done, std::min(bytes - done, protocol::kBackupPieceBytes)})));
+    all += answer.body;
   }
   return all;
 }
@@ -81,20 +77,20 @@ Result<Source::State> Source::read_state() {
   std::int64_t bytes = 0;
   std::optional<std::string> checksum;  // earlier releases send none
   do {
-    const auto answer = ask(make_request(
-        RequestCode::kReadState, protocol::ReadStateHeader{state.end, std::ssize(state.snapshot)}));
-    if (!answer) return std::unexpected(answer.error());
-    if (answer->body.empty())
+    const auto answer = GANTRY_TRY(
+        ask(make_request(RequestCode::kReadState,
+                         protocol::ReadStateHeader{state.end, std::ssize(state.snapshot)})));
+    if (answer.body.empty())
       return make_error(ErrorCode::kCorrupt, address_ + " sends no snapshot");
-    GANTRY_TRY(take(*answer, "begin", state.begin));
-    GANTRY_TRY(take(*answer, "end", state.end));
-    GANTRY_TRY(take(*answer, "term", state.term));
-    GANTRY_TRY(take(*answer, "bytes", bytes));
-    state.membership = answer->find("membership").value_or("");
-    state.terms = answer->find("terms").value_or("");
-    state.has_segments = answer->find("segments").value_or("0") != "0";
-    checksum = answer->find("checksum");
-    state.snapshot += answer->body;
+    GANTRY_TRY(take(answer, "begin", state.begin));
+    GANTRY_TRY(take(answer, "end", state.end));
+    GANTRY_TRY(take(answer, "term", state.term));
+    GANTRY_TRY(take(answer, "bytes", bytes));
+    state.membership = answer.find("membership").value_or("");
+    state.terms = answer.find("terms").value_or("");
+    state.has_segments = answer.find("segments").value_or("0") != "0";
+    checksum = answer.find("checksum");
+    state.snapshot += answer.body;
   } while (std::ssize(state.snapshot) < bytes);
   if (checksum && *checksum != std::to_string(crc32(state.snapshot)))
     return make_error(ErrorCode::kCorrupt, "the snapshot of " + address_ + " has a wrong checksum");

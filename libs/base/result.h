@@ -42,9 +42,14 @@ void ignore_result(const Result<T>& /*result*/, std::string_view /*why*/) {}
 
 }  // namespace gantry
 
-// Propagates the error of a Result<void>-like expression.
-#define GANTRY_TRY(expr)                                      \
-  do {                                                        \
-    if (auto gantry_try_ = (expr); !gantry_try_)              \
-      return std::unexpected(std::move(gantry_try_).error()); \
-  } while (false)
+// Evaluates a std::expected. Returns its error from the enclosing function, or yields its value:
+//   GANTRY_TRY(file.sync());
+//   const auto size = GANTRY_TRY(file.size());
+// The value is moved out of the result. This is a statement expression, which GCC and Clang
+// support.
+#define GANTRY_TRY(...)                                                       \
+  ({                                                                          \
+    auto gantry_try_ = (__VA_ARGS__);                                         \
+    if (!gantry_try_) return std::unexpected(std::move(gantry_try_).error()); \
+    *std::move(gantry_try_);                                                  \
+  })

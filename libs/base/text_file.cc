@@ -85,9 +85,8 @@ Result<bool> LineReader::next(std::string& line) {
   if (std::exchange(is_first_, false)) {
     if (has_utf16_mark(line) || (in_.eof() && line.contains('\r'))) {
       if (!in_.eof()) line.append("\n").append(std::istreambuf_iterator<char>(in_), {});
-      const auto text = decode_text(std::move(line));
-      if (!text) return std::unexpected(text.error());
-      remaining_ = split_lines(*text);
+      const auto text = GANTRY_TRY(decode_text(std::move(line)));
+      remaining_ = split_lines(text);
       std::ranges::reverse(remaining_);
       return next(line);
     }

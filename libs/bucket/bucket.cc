@@ -40,9 +40,8 @@ class UnusableBucket final : public Bucket {
 }  // namespace
 
 Result<void> Bucket::remove_folder(const std::string& folder) {
-  const auto objects = list(folder);
-  if (!objects) return std::unexpected(objects.error());
-  for (const Object& object : *objects) GANTRY_TRY(remove(object.name));
+  const auto objects = GANTRY_TRY(list(folder));
+  for (const Object& object : objects) GANTRY_TRY(remove(object.name));
   return {};
 }
 

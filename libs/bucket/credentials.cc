@@ -49,17 +49,16 @@ Read keys_from(const Secret& key_id, const Secret& secret, const Secret& token) 
 }
 
 Result<std::string> ask_service(HttpTransfers& http, const HttpRequest& request) {
-  auto response = http.send(request);
-  if (!response) return std::unexpected(std::move(response).error());
-  if (response->status == 200) return std::move(response->body);
-  const std::string code = xml_text(response->body, "Code");
+  auto response = GANTRY_TRY(http.send(request));
+  if (response.status == 200) return std::move(response.body);
+  const std::string code = xml_text(response.body, "Code");
   // STS also calls a token invalid when it cannot reach its issuer. An expired one is read again.
-  const bool is_transient = is_transient_reply(response->status, code) ||
+  const bool is_transient = is_transient_reply(response.status, code) ||
                             code == "IDPCommunicationError" || code == "InvalidIdentityToken" ||
                             code.starts_with("ExpiredToken");
   return make_error(is_transient ? ErrorCode::kUnavailable : ErrorCode::kIo,
-                    fmt::format("{} gives no credentials: {} {} {}", request.url, response->status,
-                                code, xml_text(response->body, "Message")));
+                    fmt::format("{} gives no credentials: {} {} {}", request.url, response.status,
+                                code, xml_text(response.body, "Message")));
 }
 
 // `field` finds a member of the service's response.
@@ -78,26 +77,23 @@ Result<Credentials> temporary(const std::string& url, const char* token_name, co
 Read web_identity(const std::string& url, const std::string& role, const std::string& session,
                   const Secret& token) {
   return [=](HttpTransfers& http) -> Result<Credentials> {
-    const auto identity = token.read();
-    if (!identity) return std::unexpected(identity.error());
+    const auto identity = GANTRY_TRY(token.read());
     const std::string form = fmt::format(
         "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn={}&RoleSessionName={}"
         "&WebIdentityToken={}",
-        percent_encoded(role), percent_encoded(session), percent_encoded(*identity));
-    const auto xml = ask_service(
-        http, {"POST", url + '/', {{"content-type", "application/x-www-form-urlencoded"}}, form});
-    if (!xml) return std::unexpected(xml.error());
-    return temporary(url, "SessionToken", [&](const char* name) { return xml_text(*xml, name); });
+        percent_encoded(role), percent_encoded(session), percent_encoded(identity));
+    const auto xml = GANTRY_TRY(ask_service(
+        http, {"POST", url + '/', {{"content-type", "application/x-www-form-urlencoded"}}, form}));
+    return temporary(url, "SessionToken", [&](const char* name) { return xml_text(xml, name); });
   };
 }
 
 Read pod_identity(const std::string& url, const Secret& token) {
   return [=](HttpTransfers& http) -> Result<Credentials> {
-    const auto authorization = token.read();
-    if (!authorization) return std::unexpected(authorization.error());
-    const auto text = ask_service(http, {"GET", url, {{"authorization", *authorization}}});
-    if (!text) return std::unexpected(text.error());
-    const nlohmann::json body = parse_json(*text);
+    const auto authorization = GANTRY_TRY(token.read());
+    const auto text =
+        GANTRY_TRY(ask_service(http, {"GET", url, {{"authorization", authorization}}}));
+    const nlohmann::json body = parse_json(text);
     return temporary(url, "Token", [&](const char* name) {
       const auto found = body.find(name);
       return found != body.end() && found->is_string() ? found->get<std::string>() : std::string();
@@ -152,10 +148,10 @@ Result<Read> CredentialSource::choose(const Variables& variables, const std::str
   const Secret identity(variables, "AWS_WEB_IDENTITY_TOKEN");
   if (const std::string role = first_variable(variables, {"AWS_ROLE_ARN"});
       !role.empty() && identity.is_set()) {
-    const auto url = endpoint_of(variables, "AWS_ENDPOINT_URL_STS", aws_endpoint("sts", region));
-    if (!url) return std::unexpected(url.error());
+    const auto url =
+        GANTRY_TRY(endpoint_of(variables, "AWS_ENDPOINT_URL_STS", aws_endpoint("sts", region)));
     const std::string session = first_variable(variables, {"AWS_ROLE_SESSION_NAME"});
-    return web_identity(*url, role, session.empty() ? "gantry" : session, identity);
+    return web_identity(url, role, session.empty() ? "gantry" : session, identity);
   }
   const std::string agent = first_variable(variables, {"AWS_CONTAINER_CREDENTIALS_FULL_URI"});
   if (is_safe_for_token(agent)) {

@@ -35,12 +35,10 @@ class DirectoryBucket final : public Bucket {
 
   Result<std::string> get_range(const std::string& name, std::int64_t at,
                                 std::int64_t bytes) override {
-    const auto file = files_.open(path_of(name), io::OpenMode::kRead);
-    if (!file) return std::unexpected(file.error());
+    const auto file = GANTRY_TRY(files_.open(path_of(name), io::OpenMode::kRead));
     std::string part(static_cast<std::size_t>(bytes), '\0');
-    const auto got = (*file)->read_at(at, part);
-    if (!got) return std::unexpected(got.error());
-    if (*got == part.size()) return part;
+    const auto got = GANTRY_TRY(file->read_at(at, part));
+    if (got == part.size()) return part;
     return make_error(ErrorCode::kCorrupt,
                       fmt::format("{} is shorter than {} bytes", path_of(name), at + bytes));
   }
@@ -55,9 +53,8 @@ class DirectoryBucket final : public Bucket {
 
   Result<std::vector<Object>> list(const std::string& folder) override {
     std::vector<Object> objects;
-    const auto exists = files_.exists(path_of(folder));
-    if (!exists) return std::unexpected(exists.error());
-    if (*exists) GANTRY_TRY(add_files(folder, objects));
+    const auto exists = GANTRY_TRY(files_.exists(path_of(folder)));
+    if (exists) GANTRY_TRY(add_files(folder, objects));
     std::ranges::sort(objects, {}, &Object::name);
     return objects;
   }
@@ -73,9 +70,8 @@ class DirectoryBucket final : public Bucket {
   std::string path_of(const std::string& name) const { return path_ + '/' + name; }
 
   Result<void> add_files(const std::string& folder, std::vector<Object>& objects) {
-    const auto entries = files_.list(path_of(folder));
-    if (!entries) return std::unexpected(entries.error());
-    for (const io::DirectoryEntry& entry : *entries) {
+    const auto entries = GANTRY_TRY(files_.list(path_of(folder)));
+    for (const io::DirectoryEntry& entry : entries) {
       if (entry.is_directory) {
         GANTRY_TRY(add_files(folder + entry.name + '/', objects));
       } else {

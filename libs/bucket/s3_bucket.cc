@@ -83,9 +83,8 @@ class S3Bucket final : public Bucket {
       const bool is_object = got.headers.contains("etag") || got.headers.contains("last-modified");
       return is_object ? Result<void>() : accept_unless_error(got);
     };
-    auto response = send(request);
-    if (!response) return std::unexpected(std::move(response).error());
-    return std::move(response->body);
+    auto response = GANTRY_TRY(send(request));
+    return std::move(response.body);
   }
 
   Result<std::string> get_range(const std::string& name, std::int64_t at,
@@ -264,10 +263,9 @@ class S3Bucket final : public Bucket {
   }
 
   Result<HttpResponse> send_once(const S3Request& request, S3Attempt& attempt) {
-    const auto keys = credentials_.get(http_);
-    if (!keys) return std::unexpected(keys.error());
+    const auto keys = GANTRY_TRY(credentials_.get(http_));
     attempt.skew_s = skew_s_;
-    const HttpRequest sent = signed_request(request, attempt, *keys);
+    const HttpRequest sent = signed_request(request, attempt, keys);
     auto response = http_.send(sent);
     count(request, response);
     if (!response) return response;
@@ -292,7 +290,7 @@ class S3Bucket final : public Bucket {
     if (!region.empty() && region != address_.region) {
       message.insert(0, fmt::format("the bucket is in the region {}, so set AWS_REGION: ", region));
     }
-    return make_error(classify(sent, *response, *keys, attempt), std::move(message));
+    return make_error(classify(sent, *response, keys, attempt), std::move(message));
   }
 
   Result<HttpResponse> send(const S3Request& request) {
@@ -337,8 +335,7 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
   address.region = first_variable(variables, {"AWS_REGION", "AWS_DEFAULT_REGION"});
   if (address.region.empty()) address.region = "us-east-1";
   const std::string of_aws = aws_endpoint("s3", address.region);
-  const auto url = endpoint_of(variables, "AWS_ENDPOINT_URL_S3", of_aws);
-  if (!url) return std::unexpected(url.error());
+  const auto url = GANTRY_TRY(endpoint_of(variables, "AWS_ENDPOINT_URL_S3", of_aws));
   const std::string style = first_variable(variables, {"AWS_S3_ADDRESSING_STYLE"});
   if (!style.empty() && style != "path" && style != "virtual") {
     return make_error(
@@ -346,12 +343,12 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
         fmt::format("AWS_S3_ADDRESSING_STYLE is '{}'; expected path or virtual", style));
   }
   const std::string bucket = place.substr(0, place.find('/'));
-  address.endpoint = *url;
+  address.endpoint = url;
   address.bucket = bucket;
   address.prefix = (place + '/').substr(bucket.size() + 1);
-  address.scheme = url->substr(0, url->find("//") + 2);
-  address.host = url->substr(address.scheme.size());
-  if (style.empty() ? *url == of_aws && is_dns_label(bucket) : style == "virtual") {
+  address.scheme = url.substr(0, url.find("//") + 2);
+  address.host = url.substr(address.scheme.size());
+  if (style.empty() ? url == of_aws && is_dns_label(bucket) : style == "virtual") {
     address.host = percent_encoded(bucket) + '.' + address.host;
   } else {
     address.root = '/' + percent_encoded(bucket);
@@ -368,18 +365,16 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
 }  // namespace
 
 Result<std::unique_ptr<Bucket>> open_s3_bucket(const std::string& place, Options options) {
-  auto address = address_of(place, options.variables);
-  if (!address) return std::unexpected(std::move(address).error());
-  auto keys = CredentialSource::choose(options.variables, address->region);
-  if (!keys) return std::unexpected(std::move(keys).error());
+  auto address = GANTRY_TRY(address_of(place, options.variables));
+  auto keys = GANTRY_TRY(CredentialSource::choose(options.variables, address.region));
   std::string ca_bundle = first_variable(options.variables, {"AWS_CA_BUNDLE"});
-  if (!ca_bundle.empty() && address->scheme == "https://") {
+  if (!ca_bundle.empty() && address.scheme == "https://") {
     if (const auto file = io::posix_file_system().open(ca_bundle, io::OpenMode::kRead); !file) {
       return make_error(ErrorCode::kInvalidArgument, "AWS_CA_BUNDLE: " + file.error().message);
     }
   }
   secrets::forbid_core_files();
-  return std::make_unique<S3Bucket>(*std::move(address), *std::move(keys), std::move(ca_bundle),
+  return std::make_unique<S3Bucket>(std::move(address), std::move(keys), std::move(ca_bundle),
                                     std::move(options));
 }
 

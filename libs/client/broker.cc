@@ -38,9 +38,8 @@ Result<Command> Broker::ask(Command request) {
 
 // One that is answered with an offset.
 Result<std::int64_t> Broker::ask_offset(Command request) {
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  return int_field(*answer, "offset", who_);
+  auto answer = GANTRY_TRY(ask(std::move(request)));
+  return int_field(answer, "offset", who_);
 }
 
 Result<std::int64_t> Broker::max_offset(const protocol::MessageQueue& queue) {
@@ -64,10 +63,9 @@ Result<protocol::TimerMetrics> Broker::timer_metrics() {
 }
 
 Result<std::map<std::string, std::string, std::less<>>> Broker::runtime_info() {
-  auto table = ask_body<protocol::KVTable>(
-      Command::request(protocol::to_int(RequestCode::kGetBrokerRuntimeInfo)));
-  if (!table) return std::unexpected(std::move(table).error());
-  return std::move(table->table);
+  auto table = GANTRY_TRY(ask_body<protocol::KVTable>(
+      Command::request(protocol::to_int(RequestCode::kGetBrokerRuntimeInfo))));
+  return std::move(table.table);
 }
 
 Result<std::map<std::string, std::string, std::less<>>> Broker::leader_runtime_info() {
@@ -80,28 +78,24 @@ Result<std::map<std::string, std::string, std::less<>>> Broker::leader_runtime_i
 }
 
 Result<std::string> Broker::configuration() {
-  auto answer = ask(Command::request(protocol::to_int(RequestCode::kGetBrokerConfig)));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  return std::string(answer->body);
+  auto answer = GANTRY_TRY(ask(Command::request(protocol::to_int(RequestCode::kGetBrokerConfig))));
+  return std::string(answer.body);
 }
 
 Result<std::string> Broker::update_configuration(std::string properties) {
   Command request = Command::request(protocol::to_int(RequestCode::kUpdateBrokerConfig));
   request.body = std::move(properties);
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  return answer->remark.value_or("");
+  auto answer = GANTRY_TRY(ask(std::move(request)));
+  return answer.remark.value_or("");
 }
 
 Result<Broker::HttpAnswer> Broker::ask_member(const protocol::AskMemberHeader& asked,
                                               std::string body) {
   Command request = make_request(RequestCode::kAskMember, asked);
   request.body = std::move(body);
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  const auto status = int_field(*answer, "status", who_);
-  if (!status) return std::unexpected(status.error());
-  return HttpAnswer{static_cast<int>(*status), std::move(answer->body)};
+  auto answer = GANTRY_TRY(ask(std::move(request)));
+  const auto status = GANTRY_TRY(int_field(answer, "status", who_));
+  return HttpAnswer{static_cast<int>(status), std::move(answer.body)};
 }
 
 }  // namespace gantry::client

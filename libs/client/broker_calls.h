@@ -13,9 +13,8 @@ namespace gantry::client {
 
 template <class Body>
 Result<Body> Broker::ask_body(protocol::Command request) {
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  auto body = Body::from_json(answer->body);
+  auto answer = GANTRY_TRY(ask(std::move(request)));
+  auto body = Body::from_json(answer.body);
   if (!body) {
     body.error().message = who_ + ": " + body.error().message;
   }
@@ -39,15 +38,14 @@ Result<Page> Broker::ask_pages(protocol::RequestCode code, std::string_view sequ
                          .with(std::string(sequence_field), sequence)
                          .with(std::string(limit_field), kPageMax);
       if (!version.empty()) request.with("dataVersion", version);
-      auto answer = ask(std::move(request));
-      if (!answer) return std::unexpected(std::move(answer).error());
-      auto page = Page::from_json(answer->body);
+      auto answer = GANTRY_TRY(ask(std::move(request)));
+      auto page = Page::from_json(answer.body);
       if (!page) return page;
       const std::string page_version = page->data_version.to_json();
       changed = sequence > 0 && page_version != version;
       if (changed) break;
       version = page_version;
-      const auto total = int_field(*answer, total_field, who_);
+      const auto total = int_field(answer, total_field, who_);
       const std::size_t added = merge(all, std::move(*page));
       sequence += static_cast<std::int64_t>(added);
       if (!total || added == 0 || sequence >= *total) return all;

@@ -41,9 +41,8 @@ bool shares_retry_topic(Broker& broker, std::string_view group) {
 }  // namespace
 
 Result<std::map<std::string, protocol::SubscriptionGroupConfig, std::less<>>> Broker::groups() {
-  auto table = group_table();
-  if (!table) return std::unexpected(std::move(table).error());
-  return std::move(table->groups);
+  auto table = GANTRY_TRY(group_table());
+  return std::move(table.groups);
 }
 
 Result<SubscriptionGroupTable> Broker::group_table() {
@@ -76,33 +75,29 @@ Result<void> Broker::forbid_reading(std::string_view group, std::string_view top
 Result<void> Broker::update_group(const protocol::SubscriptionGroupConfig& config) {
   auto request = Command::request(protocol::to_int(RequestCode::kUpdateAndCreateSubscriptionGroup));
   request.body = config.to_json();
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
+  GANTRY_TRY(ask(std::move(request)));
   return {};
 }
 
 Result<void> Broker::delete_group(std::string_view group) {
   // The group is the last to go: whoever has to try again still finds it.
   if (!shares_retry_topic(*this, group)) GANTRY_TRY(delete_topic(protocol::retry_topic(group)));
-  auto answer =
-      ask(make_request(RequestCode::kDeleteSubscriptionGroup,
-                       protocol::DeleteGroupHeader{.group = group, .clean_offsets = true}));
-  if (!answer) return std::unexpected(std::move(answer).error());
+  GANTRY_TRY(ask(make_request(RequestCode::kDeleteSubscriptionGroup,
+                              protocol::DeleteGroupHeader{.group = group, .clean_offsets = true})));
   return {};
 }
 
 Result<void> Broker::set_request_mode(const protocol::SetMessageRequestMode& mode) {
   auto request = Command::request(protocol::to_int(RequestCode::kSetMessageRequestMode));
   request.body = mode.to_json();
-  auto answer = ask(std::move(request));
-  if (!answer) return std::unexpected(std::move(answer).error());
+  GANTRY_TRY(ask(std::move(request)));
   return {};
 }
 
 Result<protocol::MessageRequestModeTable> Broker::request_modes() {
-  auto answer = ask(Command::request(protocol::to_int(RequestCode::kGetAllMessageRequestMode)));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  return protocol::MessageRequestModeTable::from_json(answer->body);
+  auto answer =
+      GANTRY_TRY(ask(Command::request(protocol::to_int(RequestCode::kGetAllMessageRequestMode))));
+  return protocol::MessageRequestModeTable::from_json(answer.body);
 }
 
 Result<protocol::ConsumerConnection> Broker::consumers(std::string_view group) {
@@ -134,34 +129,30 @@ Result<protocol::MessageQueueMap<std::int64_t>> Broker::reset_offset(const Reset
                                            .timestamp_ms = reset.timestamp_ms,
                                            .offset = reset.offset,
                                            .force = true};
-  auto body = ask_body<protocol::ResetOffsetBody>(
-      make_request(RequestCode::kInvokeBrokerToResetOffset, header));
-  if (!body) return std::unexpected(std::move(body).error());
-  return std::move(body->offset_table);
+  auto body = GANTRY_TRY(ask_body<protocol::ResetOffsetBody>(
+      make_request(RequestCode::kInvokeBrokerToResetOffset, header)));
+  return std::move(body.offset_table);
 }
 
 Result<std::optional<std::int64_t>> Broker::consumer_offset(std::string_view group,
                                                             const protocol::MessageQueue& queue) {
-  auto answer = connections_.call(
+  auto answer = GANTRY_TRY(connections_.call(
       address_, make_request(RequestCode::kQueryConsumerOffset,
                              protocol::QueryOffsetHeader{.of = group_header_of(group, queue),
-                                                         .zero_if_not_found = false}));
-  if (!answer) return std::unexpected(std::move(answer).error());
-  if (has_code(*answer, protocol::ResponseCode::kQueryNotFound)) {
+                                                         .zero_if_not_found = false})));
+  if (has_code(answer, protocol::ResponseCode::kQueryNotFound)) {
     return std::optional<std::int64_t>{};
   }
-  GANTRY_TRY(require_success(*answer, who_));
-  const auto offset = int_field(*answer, "offset", who_);
-  if (!offset) return std::unexpected(offset.error());
-  return std::optional<std::int64_t>(*offset);
+  GANTRY_TRY(require_success(answer, who_));
+  const auto offset = GANTRY_TRY(int_field(answer, "offset", who_));
+  return std::optional<std::int64_t>(offset);
 }
 
 Result<void> Broker::commit_offset(std::string_view group, const protocol::MessageQueue& queue,
                                    std::int64_t offset) {
-  auto answer = ask(make_request(
+  GANTRY_TRY(ask(make_request(
       RequestCode::kUpdateConsumerOffset,
-      protocol::UpdateOffsetHeader{.of = group_header_of(group, queue), .offset = offset}));
-  if (!answer) return std::unexpected(std::move(answer).error());
+      protocol::UpdateOffsetHeader{.of = group_header_of(group, queue), .offset = offset})));
   return {};
 }
 

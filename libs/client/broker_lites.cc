@@ -20,10 +20,9 @@ Result<protocol::LiteGroupInfo> Broker::lite_group(std::string_view group, std::
 // The answer about any one lite topic names it, and costs the broker no count of all.
 Result<std::string> Broker::bound_topic(std::string_view group) {
   const protocol::LiteGroupHeader header{.group = group, .lite = "any", .count_max = 0};
-  const auto info =
-      ask_body<protocol::LiteGroupInfo>(make_request(RequestCode::kGetLiteGroupInfo, header));
-  if (!info) return std::unexpected(info.error());
-  return info->topic;
+  const auto info = GANTRY_TRY(
+      ask_body<protocol::LiteGroupInfo>(make_request(RequestCode::kGetLiteGroupInfo, header)));
+  return info.topic;
 }
 
 }  // namespace gantry::client

@@ -90,13 +90,12 @@ Result<Message> Broker::message_at(std::int64_t position, std::string_view topic
     return make_error(ErrorCode::kNotFound, error_of(*answer, who_).message);
   }
   GANTRY_TRY(require_success(*answer, who_));
-  auto messages = decode_messages(answer->body);
-  if (!messages) return std::unexpected(std::move(messages).error());
-  if (messages->size() != 1) {
+  auto messages = GANTRY_TRY(decode_messages(answer->body));
+  if (messages.size() != 1) {
     return make_error(ErrorCode::kCorrupt,
-                      fmt::format("{}: {} messages came for one position", who_, messages->size()));
+                      fmt::format("{}: {} messages came for one position", who_, messages.size()));
   }
-  return std::move(messages->front());
+  return std::move(messages.front());
 }
 
 Result<Broker::Pulled> Broker::pull(const protocol::MessageQueue& queue, std::int64_t offset,
@@ -109,34 +108,30 @@ Result<Broker::Pulled> Broker::pull(const protocol::MessageQueue& queue, std::in
     answer.error().message = fmt::format("broker {}", answer.error().message);
     return std::unexpected(std::move(answer).error());
   }
-  const auto parsed = parse_pull_answer(*answer, who_);
-  if (!parsed) return std::unexpected(parsed.error());
+  const auto parsed = GANTRY_TRY(parse_pull_answer(*answer, who_));
   // Callers would take an empty result for a missing message, or for the end of the queue.
-  if (parsed->kind == PullResponse::Kind::kNoneMatched && parsed->next_offset == offset) {
+  if (parsed.kind == PullResponse::Kind::kNoneMatched && parsed.next_offset == offset) {
     return make_error(ErrorCode::kBusy, Cause::kBusy,
                       fmt::format("{} withholds offset {} of queue {} of topic {} at the moment; "
                                   "`gantry quota list` shows whether a quota is the cause",
                                   who_, offset, queue.queue_id, queue.topic));
   }
-  Pulled pulled{.messages = {}, .answer = *parsed};
-  if (parsed->kind == PullResponse::Kind::kFound) {
-    auto messages = decode_messages(answer->body);
-    if (!messages) return std::unexpected(std::move(messages).error());
-    pulled.messages = std::move(*messages);
+  Pulled pulled{.messages = {}, .answer = parsed};
+  if (parsed.kind == PullResponse::Kind::kFound) {
+    pulled.messages = GANTRY_TRY(decode_messages(answer->body));
   }
   return pulled;
 }
 
 Result<Message> Broker::message_of_queue(const protocol::MessageQueue& queue, std::int64_t offset) {
-  auto pulled = pull(queue, offset, 1);
-  if (!pulled) return std::unexpected(std::move(pulled).error());
-  const auto found = std::ranges::find(pulled->messages, offset, &Message::queue_offset);
-  if (found != pulled->messages.end()) return std::move(*found);
+  auto pulled = GANTRY_TRY(pull(queue, offset, 1));
+  const auto found = std::ranges::find(pulled.messages, offset, &Message::queue_offset);
+  if (found != pulled.messages.end()) return std::move(*found);
   return make_error(ErrorCode::kNotFound, Cause::kBadOffset,
                     fmt::format("queue {}:{} of topic {} has no message at offset {}, it holds "
                                 "offsets {} to {}",
                                 queue.broker_name, queue.queue_id, queue.topic, offset,
-                                pulled->answer.min_offset, pulled->answer.max_offset - 1));
+                                pulled.answer.min_offset, pulled.answer.max_offset - 1));
 }
 
 }  // namespace gantry::client

@@ -46,8 +46,7 @@ Result<void> Broker::update_topic(const protocol::TopicConfig& config,
 }
 
 Result<void> Broker::delete_topic(std::string_view topic) {
-  auto answer = ask(topic_request(RequestCode::kDeleteTopicInBroker, topic));
-  if (!answer) return std::unexpected(std::move(answer).error());
+  GANTRY_TRY(ask(topic_request(RequestCode::kDeleteTopicInBroker, topic)));
   return {};
 }
 
@@ -74,17 +73,15 @@ Result<protocol::TopicConfig> Broker::topic_config(std::string_view topic) {
   auto config = ask_body<protocol::TopicConfig>(topic_request(RequestCode::kGetTopicConfig, topic));
   if (config || config.error().code != ErrorCode::kUnsupported) return config;
   // RocketMQ 4 can only list all topics.
-  const auto all = topic_configs();
-  if (!all) return std::unexpected(all.error());
-  if (const auto found = all->find(topic); found != all->end()) return found->second;
+  const auto all = GANTRY_TRY(topic_configs());
+  if (const auto found = all.find(topic); found != all.end()) return found->second;
   return make_error(ErrorCode::kNotFound, who_ + " has no topic " + std::string(topic));
 }
 
 Result<std::map<std::string, protocol::TopicConfig, std::less<>>> Broker::topic_configs() {
-  auto table = ask_pages<TopicConfigTable>(RequestCode::kGetAllTopicConfig, "topicSeq",
-                                           "maxTopicNum", "totalTopicNum", merge_topics);
-  if (!table) return std::unexpected(std::move(table).error());
-  return std::move(table->topics);
+  auto table = GANTRY_TRY(ask_pages<TopicConfigTable>(
+      RequestCode::kGetAllTopicConfig, "topicSeq", "maxTopicNum", "totalTopicNum", merge_topics));
+  return std::move(table.topics);
 }
 
 Result<protocol::TopicStatsTable> Broker::topic_stats(std::string_view topic) {
@@ -96,17 +93,15 @@ Result<protocol::Summaries> Broker::summaries(const protocol::SummariesHeader& w
 }
 
 Result<std::vector<std::string>> Broker::system_topics() {
-  auto list = ask_body<protocol::TopicList>(
-      Command::request(protocol::to_int(RequestCode::kGetSystemTopicListFromBroker)));
-  if (!list) return std::unexpected(std::move(list).error());
-  return std::move(list->topics);
+  auto list = GANTRY_TRY(ask_body<protocol::TopicList>(
+      Command::request(protocol::to_int(RequestCode::kGetSystemTopicListFromBroker))));
+  return std::move(list.topics);
 }
 
 Result<std::vector<std::string>> Broker::groups_of_topic(std::string_view topic) {
-  auto list =
-      ask_body<protocol::GroupList>(topic_request(RequestCode::kQueryTopicConsumeByWho, topic));
-  if (!list) return std::unexpected(std::move(list).error());
-  return std::move(list->groups);
+  auto list = GANTRY_TRY(
+      ask_body<protocol::GroupList>(topic_request(RequestCode::kQueryTopicConsumeByWho, topic)));
+  return std::move(list.groups);
 }
 
 }  // namespace gantry::client

@@ -53,10 +53,10 @@ Result<void> Broker::delete_user(std::string_view name) {
 }
 
 Result<std::vector<protocol::UserInfo>> Broker::users() {
-  const auto answer = ask(make_request(RequestCode::kAuthListUser, protocol::FilterHeader{}));
-  if (!answer) return std::unexpected(answer.error());
-  if (answer->body.empty()) return std::vector<protocol::UserInfo>();
-  return protocol::users_from_json(answer->body);
+  const auto answer =
+      GANTRY_TRY(ask(make_request(RequestCode::kAuthListUser, protocol::FilterHeader{})));
+  if (answer.body.empty()) return std::vector<protocol::UserInfo>();
+  return protocol::users_from_json(answer.body);
 }
 
 Result<protocol::UserInfo> Broker::user(std::string_view name) {
@@ -79,10 +79,10 @@ Result<void> Broker::delete_rules(std::string_view subject, std::string_view res
 }
 
 Result<std::vector<protocol::AclInfo>> Broker::rules() {
-  const auto answer = ask(make_request(RequestCode::kAuthListAcl, protocol::ListAclHeader{}));
-  if (!answer) return std::unexpected(answer.error());
-  if (answer->body.empty()) return std::vector<protocol::AclInfo>();
-  return protocol::acls_from_json(answer->body);
+  const auto answer =
+      GANTRY_TRY(ask(make_request(RequestCode::kAuthListAcl, protocol::ListAclHeader{})));
+  if (answer.body.empty()) return std::vector<protocol::AclInfo>();
+  return protocol::acls_from_json(answer.body);
 }
 
 }  // namespace gantry::client

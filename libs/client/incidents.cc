@@ -8,9 +8,8 @@ namespace {
 
 template <class Body>
 Result<Body> request_body(Broker& broker, protocol::RequestCode code, const auto& header) {
-  const auto response = broker.ask(protocol::make_request(code, header));
-  if (!response) return std::unexpected(response.error());
-  return Body::from_json(response->body);
+  const auto response = GANTRY_TRY(broker.ask(protocol::make_request(code, header)));
+  return Body::from_json(response.body);
 }
 
 }  // namespace

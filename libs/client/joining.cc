@@ -17,12 +17,10 @@ namespace gantry::client {
 namespace {
 
 Result<void> copy_acls(Broker& from, Broker& to) {
-  const auto wanted = from.rules();
-  if (!wanted) return std::unexpected(wanted.error());
-  const auto there = to.rules();
-  if (!there) return std::unexpected(there.error());
-  for (const protocol::AclInfo& acl : *wanted) {
-    if (std::ranges::count(*there, acl.subject, &protocol::AclInfo::subject) > 0) continue;
+  const auto wanted = GANTRY_TRY(from.rules());
+  const auto there = GANTRY_TRY(to.rules());
+  for (const protocol::AclInfo& acl : wanted) {
+    if (std::ranges::count(there, acl.subject, &protocol::AclInfo::subject) > 0) continue;
     GANTRY_TRY(to.put_rules(acl));
   }
   return {};
@@ -69,10 +67,9 @@ Names rules_of(const std::vector<protocol::AclInfo>& acls, const std::string& us
 }  // namespace
 
 Result<Settings> read_settings(Broker broker) {
-  const auto text = broker.configuration();
-  if (!text) return std::unexpected(text.error());
+  const auto text = GANTRY_TRY(broker.configuration());
   Settings settings;
-  std::istringstream lines(*text);
+  std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     if (const std::size_t middle = line.find('='); middle != std::string::npos)
       settings[line.substr(0, middle)] = line.substr(middle + 1);
@@ -138,12 +135,10 @@ Result<void> check_users_agree(Broker from, Broker to) {
 }
 
 Result<void> copy_users(Broker from, Broker to) {
-  const auto wanted = from.users();
-  if (!wanted) return std::unexpected(wanted.error());
-  const auto there = to.users();
-  if (!there) return std::unexpected(there.error());
-  for (const protocol::UserInfo& user : *wanted) {
-    if (std::ranges::count(*there, user.username, &protocol::UserInfo::username) > 0) continue;
+  const auto wanted = GANTRY_TRY(from.users());
+  const auto there = GANTRY_TRY(to.users());
+  for (const protocol::UserInfo& user : wanted) {
+    if (std::ranges::count(there, user.username, &protocol::UserInfo::username) > 0) continue;
     GANTRY_TRY(to.create_user(user));
   }
   return copy_acls(from, to);
@@ -154,10 +149,9 @@ Result<void> copy_quotas(Broker from, Broker to) {
   if (!wanted && wanted.error().code != ErrorCode::kUnsupported)
     return std::unexpected(wanted.error());
   if (!wanted || wanted->quotas.empty()) return {};
-  const auto there = to.quotas();
-  if (!there) return std::unexpected(there.error());
+  const auto there = GANTRY_TRY(to.quotas());
   for (const protocol::QuotaSpec& quota : wanted->quotas) {
-    if (there->find(quota.kind, quota.name) == nullptr) GANTRY_TRY(to.set_quota(quota));
+    if (there.find(quota.kind, quota.name) == nullptr) GANTRY_TRY(to.set_quota(quota));
   }
   return {};
 }
@@ -212,9 +206,7 @@ Result<bool> store_start_offsets(Connections& connections, SetTables& target,
     for (const std::string& group : groups) {
       if (target.offset_of(topic, group, id) >= 0) continue;
       if (!queues) {
-        auto read = read_queue_ends(connections, target, topic);
-        if (!read) return std::unexpected(std::move(read).error());
-        queues = *std::move(read);
+        queues = GANTRY_TRY(read_queue_ends(connections, target, topic));
       }
       const auto offset = start_in(target, topic, id, (*queues)[id], start);
       if (!offset) continue;

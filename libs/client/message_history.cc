@@ -6,16 +6,15 @@
 namespace gantry::client {
 
 Result<protocol::MessageTraces> trace_message(Broker broker, const protocol::TraceHeader& wanted) {
-  const auto response = broker.ask(make_request(protocol::RequestCode::kTraceMessage, wanted));
-  if (!response) return std::unexpected(response.error());
-  return protocol::MessageTraces::from_json(response->body);
+  const auto response =
+      GANTRY_TRY(broker.ask(make_request(protocol::RequestCode::kTraceMessage, wanted)));
+  return protocol::MessageTraces::from_json(response.body);
 }
 
 Result<protocol::GroupExplanation> explain_group(Broker broker, std::string_view group) {
-  const auto response = broker.ask(
-      make_request(protocol::RequestCode::kExplainGroup, protocol::ExplainGroupHeader{group}));
-  if (!response) return std::unexpected(response.error());
-  return protocol::GroupExplanation::from_json(response->body);
+  const auto response = GANTRY_TRY(broker.ask(
+      make_request(protocol::RequestCode::kExplainGroup, protocol::ExplainGroupHeader{group})));
+  return protocol::GroupExplanation::from_json(response.body);
 }
 
 }  // namespace gantry::client

@@ -29,11 +29,10 @@ Result<Online> online_members(Broker leader, const std::string& group) {
 // A group that is online says what it subscribes to. Broadcast consumers keep their own offsets.
 Result<bool> waits_for_topic(const Broker& leader, const std::string& group,
                              const std::string& topic) {
-  const auto members = online_members(leader, group);
-  if (!members) return std::unexpected(members.error());
-  return !*members || ((*members)->message_model != protocol::MessageModel::kBroadcasting &&
-                       ((*members)->subscription_table.contains(topic) ||
-                        protocol::popped_topic(group, topic) != topic));
+  const auto members = GANTRY_TRY(online_members(leader, group));
+  return !members || (members->message_model != protocol::MessageModel::kBroadcasting &&
+                      (members->subscription_table.contains(topic) ||
+                       protocol::popped_topic(group, topic) != topic));
 }
 
 void add_lag(Reasons& left, const std::string& group, std::int64_t messages,
@@ -50,9 +49,8 @@ Result<bool> add_lite_lag(Broker leader, const SetTables& set, const std::string
   bool is_bound = false;
   for (const auto& [name, group] : set.groups.groups) {
     if (!set.is_bound(name, topic)) continue;
-    const auto info = leader.lite_group(name, 1);
-    if (!info) return std::unexpected(info.error());
-    add_lag(left, name, info->lag, topic);
+    const auto info = GANTRY_TRY(leader.lite_group(name, 1));
+    add_lag(left, name, info.lag, topic);
     is_bound = true;
   }
   return is_bound;
@@ -62,14 +60,12 @@ Result<bool> add_lite_lag(Broker leader, const SetTables& set, const std::string
 Result<Names> add_unconsumed(Connections& connections, const SetTables& set, Sets sets,
                              const std::string& topic, Reasons& left) {
   Broker leader(connections, set.leader);
-  const auto queues = read_queue_ends(connections, set, topic);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(read_queue_ends(connections, set, topic));
   Names groups = groups_of(sets, topic);
-  const std::int64_t stored = count_unconsumed(set, topic, {}, *queues);
+  const std::int64_t stored = count_unconsumed(set, topic, {}, queues);
   if (stored == 0) return groups;
-  const auto subscribers = leader.groups_of_topic(topic);
-  if (!subscribers) return std::unexpected(subscribers.error());
-  for (const std::string& group : *subscribers) {
+  const auto subscribers = GANTRY_TRY(leader.groups_of_topic(topic));
+  for (const std::string& group : subscribers) {
     if (set.groups.groups.contains(group) && !set.is_bound(group, topic)) groups.insert(group);
   }
   const protocol::TopicConfig* const config = set.find_topic(topic);
@@ -78,10 +74,9 @@ Result<Names> add_unconsumed(Connections& connections, const SetTables& set, Set
                          : Result<bool>(false);
   if (!is_consumed) return std::unexpected(is_consumed.error());
   for (const std::string& group : groups) {
-    const auto waits = waits_for_topic(leader, group, topic);
-    if (!waits) return std::unexpected(waits.error());
-    if (!*waits) continue;
-    add_lag(left, group, count_unconsumed(set, topic, group, *queues), topic);
+    const auto waits = GANTRY_TRY(waits_for_topic(leader, group, topic));
+    if (!waits) continue;
+    add_lag(left, group, count_unconsumed(set, topic, group, queues), topic);
     is_consumed = true;
   }
   if (!*is_consumed)
@@ -93,22 +88,18 @@ Result<Names> add_unconsumed(Connections& connections, const SetTables& set, Set
 Result<void> add_broadcast_lag(Connections& connections, const SetTables& set,
                                const std::string& topic, Reasons& left) {
   Broker leader(connections, set.leader);
-  const auto groups = leader.groups_of_topic(topic);
-  if (!groups) return std::unexpected(groups.error());
-  const auto queues = read_queue_ends(connections, set, topic);
-  if (!queues) return std::unexpected(queues.error());
-  for (const std::string& group : *groups) {
-    const auto members = online_members(leader, group);
-    if (!members) return std::unexpected(members.error());
-    if (!*members || (*members)->message_model != protocol::MessageModel::kBroadcasting) continue;
+  const auto groups = GANTRY_TRY(leader.groups_of_topic(topic));
+  const auto queues = GANTRY_TRY(read_queue_ends(connections, set, topic));
+  for (const std::string& group : groups) {
+    const auto members = GANTRY_TRY(online_members(leader, group));
+    if (!members || members->message_model != protocol::MessageModel::kBroadcasting) continue;
     std::int64_t behind = 0;
-    for (const auto& member : (*members)->connection_set) {
+    for (const auto& member : members->connection_set) {
       const auto info = leader.running_info(group, member.client_id);
       if (!info) continue;
       for (const auto& [queue, held] : info->queues) {
-        const auto ends = queues->find(queue.queue_id);
-        if (queue.topic != topic || queue.broker_name != set.name || ends == queues->end())
-          continue;
+        const auto ends = queues.find(queue.queue_id);
+        if (queue.topic != topic || queue.broker_name != set.name || ends == queues.end()) continue;
         behind += std::max<std::int64_t>(
             0, ends->second.max_offset - std::max(held.commit_offset, ends->second.min_offset));
       }
@@ -120,9 +111,8 @@ Result<void> add_broadcast_lag(Connections& connections, const SetTables& set,
 
 // `topic` empty: of all topics.
 Result<void> add_timers(Broker leader, const std::string& topic, Reasons& left) {
-  const auto timers = leader.timer_metrics();
-  if (!timers) return std::unexpected(timers.error());
-  for (const auto& [target, waiting] : timers->topics) {
+  const auto timers = GANTRY_TRY(leader.timer_metrics());
+  for (const auto& [target, waiting] : timers.topics) {
     const bool is_retry = protocol::is_retry_topic(target) &&
                           (target.ends_with('_' + topic) || target.ends_with('+' + topic));
     if (waiting.count <= 0 || !(topic.empty() || target == topic || is_retry)) continue;
@@ -147,15 +137,13 @@ std::int64_t count_unconsumed(const SetTables& set, const std::string& topic,
 Result<Reasons> unconsumed_messages(Connections& connections, const SetTables& set, Sets sets,
                                     const std::string& topic) {
   Reasons left;
-  const auto groups = add_unconsumed(connections, set, sets, topic, left);
-  if (!groups) return std::unexpected(groups.error());
-  for (const std::string& group : *groups) {
+  const auto groups = GANTRY_TRY(add_unconsumed(connections, set, sets, topic, left));
+  for (const std::string& group : groups) {
     for (const std::string& retries :
          {protocol::pop_retry_topic(group, topic), protocol::pop_retry_topic_v2(group, topic)}) {
       if (!set.group_topics.contains(retries)) continue;
-      const auto queues = read_queue_ends(connections, set, retries);
-      if (!queues) return std::unexpected(queues.error());
-      add_lag(left, group, count_unconsumed(set, retries, group, *queues), retries);
+      const auto queues = GANTRY_TRY(read_queue_ends(connections, set, retries));
+      add_lag(left, group, count_unconsumed(set, retries, group, queues), retries);
     }
   }
   return left;
@@ -166,9 +154,8 @@ Result<Reasons> messages_left(Connections& connections, const SetTables& set, Se
                               const std::string& topic) {
   const Broker leader(connections, set.leader);
   Reasons left;
-  const auto open = open_transactions(leader, {.topic = topic, .count_max = 1});
-  if (!open) return std::unexpected(open.error());
-  if (open->total > 0) left.push_back(fmt::format("{} transactions are open", open->total));
+  const auto open = GANTRY_TRY(open_transactions(leader, {.topic = topic, .count_max = 1}));
+  if (open.total > 0) left.push_back(fmt::format("{} transactions are open", open.total));
   GANTRY_TRY(add_timers(leader, topic, left));
   const auto unconsumed = unconsumed_messages(connections, set, sets, topic);
   if (!unconsumed) return unconsumed;
@@ -180,16 +167,15 @@ Result<Reasons> messages_left(Connections& connections, const SetTables& set, Se
 Result<Reasons> messages_left(Connections& connections, const SetTables& set, Sets sets) {
   Broker leader(connections, set.leader);
   Reasons left;
-  const auto info = leader.leader_runtime_info();
-  if (!info) return std::unexpected(info.error());
+  const auto info = GANTRY_TRY(leader.leader_runtime_info());
   std::int64_t delayed = 0;
-  for (const auto& [key, value] : *info) {
+  for (const auto& [key, value] : info) {
     const std::size_t comma = value.find(',');
     if (!key.starts_with(kDelayLevelKey) || comma == std::string::npos) continue;
     delayed += std::max(0LL, std::atoll(value.c_str() + comma + 1) - std::atoll(value.c_str()));
   }
   if (delayed > 0) left.push_back(fmt::format("{} delayed messages are not due yet", delayed));
-  if (const auto open = info->find("gantryOpenTransactions"); open == info->end()) {
+  if (const auto open = info.find("gantryOpenTransactions"); open == info.end()) {
     left.emplace_back("its leader does not report whether transactions are open");
   } else if (open->second != "0") {
     left.push_back(fmt::format("{} transactions are open", open->second));

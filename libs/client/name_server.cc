@@ -28,9 +28,7 @@ Result<std::vector<std::string>> parse_addresses(std::string_view text) {
     while (one.starts_with(' ')) one.remove_prefix(1);
     while (one.ends_with(' ')) one.remove_suffix(1);
     if (one.empty()) continue;
-    if (auto parsed = net::parse_host_port(one); !parsed) {
-      return std::unexpected(std::move(parsed).error());
-    }
+    GANTRY_TRY(net::parse_host_port(one));
     addresses.emplace_back(one);
   }
   if (addresses.empty()) {
@@ -61,23 +59,23 @@ Result<NameServer::Answered> NameServer::ask(const Command& request) {
 }
 
 Result<protocol::TopicRouteData> NameServer::route(std::string_view topic) {
-  auto answered = ask(make_request(RequestCode::kGetRouteInfoByTopic,
-                                   protocol::GetRouteHeader{.topic = topic, .standard_json = true})
-                          .with(std::string(protocol::kOwnProgramField), "true"));
-  if (!answered) return std::unexpected(std::move(answered).error());
-  if (has_code(answered->answer, protocol::ResponseCode::kTopicNotExist)) {
+  auto answered =
+      GANTRY_TRY(ask(make_request(RequestCode::kGetRouteInfoByTopic,
+                                  protocol::GetRouteHeader{.topic = topic, .standard_json = true})
+                         .with(std::string(protocol::kOwnProgramField), "true")));
+  if (has_code(answered.answer, protocol::ResponseCode::kTopicNotExist)) {
     return make_error(ErrorCode::kNotFound, Cause::kNoTopic,
                       fmt::format("topic {} does not exist", topic));
   }
-  GANTRY_TRY(require_success(answered->answer, answered->who));
-  return protocol::TopicRouteData::from_json(answered->answer.body);
+  GANTRY_TRY(require_success(answered.answer, answered.who));
+  return protocol::TopicRouteData::from_json(answered.answer.body);
 }
 
 Result<protocol::ClusterInfo> NameServer::cluster_info() {
-  auto answered = ask(Command::request(protocol::to_int(RequestCode::kGetBrokerClusterInfo)));
-  if (!answered) return std::unexpected(std::move(answered).error());
-  GANTRY_TRY(require_success(answered->answer, answered->who));
-  return protocol::ClusterInfo::from_json(answered->answer.body);
+  auto answered =
+      GANTRY_TRY(ask(Command::request(protocol::to_int(RequestCode::kGetBrokerClusterInfo))));
+  GANTRY_TRY(require_success(answered.answer, answered.who));
+  return protocol::ClusterInfo::from_json(answered.answer.body);
 }
 
 std::set<std::string> NameServer::absent_sets() {
@@ -92,12 +90,10 @@ std::set<std::string> NameServer::absent_sets() {
 }
 
 Result<std::vector<std::string>> NameServer::topic_list(const Command& request) {
-  auto answered = ask(request);
-  if (!answered) return std::unexpected(std::move(answered).error());
-  GANTRY_TRY(require_success(answered->answer, answered->who));
-  auto list = protocol::TopicList::from_json(answered->answer.body);
-  if (!list) return std::unexpected(std::move(list).error());
-  return std::move(list->topics);
+  auto answered = GANTRY_TRY(ask(request));
+  GANTRY_TRY(require_success(answered.answer, answered.who));
+  auto list = GANTRY_TRY(protocol::TopicList::from_json(answered.answer.body));
+  return std::move(list.topics);
 }
 
 Result<std::vector<std::string>> NameServer::topics() {
@@ -114,9 +110,8 @@ Result<void> NameServer::delete_topic(std::string_view topic, std::string_view c
   const Command request =
       make_request(RequestCode::kDeleteTopicInNamesrv, protocol::DeleteRouteHeader{topic, cluster});
   for (const std::string& address : addresses_) {
-    auto answer = connections_.call(address, request);
-    if (!answer) return std::unexpected(std::move(answer).error());
-    GANTRY_TRY(require_success(*answer, fmt::format("NameServer {}", address)));
+    auto answer = GANTRY_TRY(connections_.call(address, request));
+    GANTRY_TRY(require_success(answer, fmt::format("NameServer {}", address)));
   }
   return {};
 }

@@ -192,12 +192,10 @@ Result<bool> TopicPlacer::is_unused(const std::string& topic) {
   for (const auto& [name, set] : sets_) {
     if (set.state_of(topic) == kAbsent) continue;
     if (!set.round.problem.empty()) return false;
-    const auto groups = Broker(connections_, set.tables.leader).groups_of_topic(topic);
-    if (!groups) return std::unexpected(groups.error());
-    const auto queues = read_queue_ends(connections_, set.tables, topic);
-    if (!queues) return std::unexpected(queues.error());
+    const auto groups = GANTRY_TRY(Broker(connections_, set.tables.leader).groups_of_topic(topic));
+    const auto queues = GANTRY_TRY(read_queue_ends(connections_, set.tables, topic));
     const auto has_had_messages = [](const auto& queue) { return queue.second.max_offset > 0; };
-    if (!groups->empty() || std::ranges::any_of(*queues, has_had_messages)) return false;
+    if (!groups.empty() || std::ranges::any_of(queues, has_had_messages)) return false;
   }
   return true;
 }
@@ -244,54 +242,51 @@ TopicPlacer::Delay TopicPlacer::take_step(Set& set, const std::string& topic, Pl
                                           const Names& wanted) {
   const Placement state = set.state_of(topic);
   if (std::string problem = silent_set(topic); !problem.empty() && state != next) return problem;
-  const auto holders = holders_of(topic);
-  if (!holders) return std::unexpected(holders.error());
+  const auto holders = GANTRY_TRY(holders_of(topic));
   if (next == kJoining || next == kOpen) GANTRY_TRY(check_fits(topic, set.tables.name));
   Delay delay;
   if (next == kJoining) {
     // A retired set gets its offsets while it is still known that its messages are drained.
-    GANTRY_TRY(prepare(set, topic, *holders,
+    GANTRY_TRY(prepare(set, topic, holders,
                        state == kRetired ? StartAt::kFurthestGroup : StartAt::kOwnChoice));
   } else if (next == kOpen) {
-    delay = delay_of_opening(set, topic, *holders);
+    delay = delay_of_opening(set, topic, holders);
   } else if (state == kOpen) {
     delay = delay_of_leaving(set, topic, wanted);
   } else if (state == kLeaving) {
-    delay = delay_of_retiring(set, topic, *holders);
+    delay = delay_of_retiring(set, topic, holders);
   } else if (state == kRetired) {
-    GANTRY_TRY(prepare(set, topic, *holders, StartAt::kFurthestGroup));
-    const auto left = unconsumed_messages(connections_, set.tables, *holders, topic);
-    if (!left) return std::unexpected(left.error());
-    if (left->empty() || options_.dry_run) return join_reasons(*left);
+    GANTRY_TRY(prepare(set, topic, holders, StartAt::kFurthestGroup));
+    const auto left = GANTRY_TRY(unconsumed_messages(connections_, set.tables, holders, topic));
+    if (left.empty() || options_.dry_run) return join_reasons(left);
     next = kLeaving;
   }
   if (!delay || !delay->empty()) return delay;
   if (options_.dry_run) return "the next step";
-  GANTRY_TRY(change(set, topic, next, *holders));
+  GANTRY_TRY(change(set, topic, next, holders));
   return std::string();
 }
 
 Result<void> TopicPlacer::change(Set& set, const std::string& topic, Placement state,
                                  Sets holders) {
   // The topic may have been changed or deleted since the round began.
-  const auto model = Broker(connections_, holders.front()->leader).topic_config(topic);
-  if (!model) return std::unexpected(model.error());
+  const auto model = GANTRY_TRY(Broker(connections_, holders.front()->leader).topic_config(topic));
   Broker leader(connections_, set.tables.leader);
   const auto own = leader.topic_config(topic);
   if (!own && (own.error().code != ErrorCode::kNotFound || state != kJoining))
     return std::unexpected(own.error());
   if ((own ? placement_of(*own) : kAbsent) != set.state_of(topic))
     return make_error(ErrorCode::kConflict, "another program is moving the topic");
-  TopicConfig config = own.value_or(*model);
+  TopicConfig config = own.value_or(model);
   if (own && state == kJoining) {
     // The set may have missed changes, but must not hide any queue that has messages.
-    config = *model;
-    config.read_queue_nums = std::max(model->read_queue_nums, own->read_queue_nums);
+    config = model;
+    config.read_queue_nums = std::max(model.read_queue_nums, own->read_queue_nums);
   }
   if (set.state_of(topic) != kOpen) {
     // Only an open set shows the user's permission.
-    config.perm = model->perm;
-    if (placement_of(*model) != kOpen) config.perm |= kReadAndWrite;
+    config.perm = model.perm;
+    if (placement_of(model) != kOpen) config.perm |= kReadAndWrite;
   }
   config = protocol::placed(std::move(config), state);
   GANTRY_TRY(leader.update_topic(config, attribute_changes(own ? &*own : nullptr, config)));
@@ -301,9 +296,8 @@ Result<void> TopicPlacer::change(Set& set, const std::string& topic, Placement s
 
 Result<void> TopicPlacer::catch_up(const std::string& topic, const std::string& set,
                                    StartAt start) {
-  const auto holders = holders_of(topic);
-  if (!holders) return std::unexpected(holders.error());
-  return prepare(sets_.at(set), topic, *holders, start);
+  const auto holders = GANTRY_TRY(holders_of(topic));
+  return prepare(sets_.at(set), topic, holders, start);
 }
 
 Result<void> TopicPlacer::prepare(Set& set, const std::string& topic, Sets holders, StartAt start) {
@@ -328,9 +322,9 @@ Result<void> TopicPlacer::prepare(Set& set, const std::string& topic, Sets holde
   Names groups = groups_of(holders, topic);
   std::erase_if(groups,
                 [&](const std::string& name) { return !set.tables.groups.groups.contains(name); });
-  const auto stored = store_start_offsets(connections_, set.tables, topic, groups, start);
-  if (!stored) return std::unexpected(stored.error());
-  if (*stored) round.has_new_offsets.insert(topic);
+  const auto stored =
+      GANTRY_TRY(store_start_offsets(connections_, set.tables, topic, groups, start));
+  if (stored) round.has_new_offsets.insert(topic);
   return {};
 }
 
@@ -338,9 +332,8 @@ TopicPlacer::Delay TopicPlacer::delay_of_opening(Set& set, const std::string& to
   const bool is_settled = has_settled(set, topic);
   GANTRY_TRY(prepare(set, topic, holders, StartAt::kOwnChoice));
   if (!is_settled) {
-    const auto is_urgent = may_open_early(topic);
-    if (!is_urgent) return std::unexpected(is_urgent.error());
-    if (!*is_urgent) return "consumers to find its queues";
+    const auto is_urgent = GANTRY_TRY(may_open_early(topic));
+    if (!is_urgent) return "consumers to find its queues";
   }
   // A new leader would not have offsets that are not in the log.
   if (set.round.has_new_offsets.contains(topic)) return "the groups' offsets to be stored";
@@ -361,9 +354,8 @@ Result<bool> TopicPlacer::may_open_early(const std::string& topic) {
     return false;
   for (const std::string& name : open) {
     Broker leader(connections_, sets_.at(name).tables.leader);
-    const auto groups = leader.groups_of_topic(topic);
-    if (!groups) return std::unexpected(groups.error());
-    for (const std::string& group : *groups) {
+    const auto groups = GANTRY_TRY(leader.groups_of_topic(topic));
+    for (const std::string& group : groups) {
       const auto members = leader.consumers(group);
       if (!members && members.error().code != ErrorCode::kNotFound)
         return std::unexpected(members.error());
@@ -380,10 +372,8 @@ TopicPlacer::Delay TopicPlacer::delay_of_leaving(const Set& set, const std::stri
   for (const std::string& name : wanted) {
     const SetTables& other = sets_.at(name).tables;
     if ((other.topics.at(topic).perm & needed) != needed) continue;
-    auto settings = read_settings({connections_, other.leader});
-    if (!settings) return std::unexpected(settings.error());
-    if ((std::atoi((*settings)["brokerPermission"].c_str()) & needed) == needed)
-      return std::string();
+    auto settings = GANTRY_TRY(read_settings({connections_, other.leader}));
+    if ((std::atoi(settings["brokerPermission"].c_str()) & needed) == needed) return std::string();
   }
   return "another set with the same permission: see `gantry topic update` and brokerPermission";
 }
@@ -420,9 +410,8 @@ TopicPlacer::Delay TopicPlacer::delay_of_retiring(Set& set, const std::string& t
                                                   Sets holders) {
   const bool is_settled = options_.dry_run || has_settled(set, topic);
   if (!is_settled) return "producers to stop";
-  const auto left = messages_left(connections_, set.tables, holders, topic);
-  if (!left) return std::unexpected(left.error());
-  return join_reasons(*left);
+  const auto left = GANTRY_TRY(messages_left(connections_, set.tables, holders, topic));
+  return join_reasons(left);
 }
 
 bool TopicPlacer::has_settled(Set& set, const std::string& topic) {

@@ -15,31 +15,28 @@ protocol::MessageQueue queue_of_timers() { return {"rmq_sys_wheel_timer", {}, 0}
 }  // namespace
 
 Result<void> PopRecords::update(Broker broker, std::int64_t now_ms, std::int64_t since_ms) {
-  const auto end = broker.max_offset(queue_of_timers());
-  if (!end) return std::unexpected(end.error());
-  if (next_ && *next_ <= *end) {
-    GANTRY_TRY(read(broker, *next_, *end, now_ms));
-  } else if (*end > 0) {
-    GANTRY_TRY(read_first(broker, *end, now_ms));
+  const auto end = GANTRY_TRY(broker.max_offset(queue_of_timers()));
+  if (next_ && *next_ <= end) {
+    GANTRY_TRY(read(broker, *next_, end, now_ms));
+  } else if (end > 0) {
+    GANTRY_TRY(read_first(broker, end, now_ms));
   }
-  next_ = *end;
+  next_ = end;
   std::erase_if(leases_, [&](const auto& lease) { return lease.second < since_ms; });
   return {};
 }
 
 Result<void> PopRecords::read_first(Broker& broker, std::int64_t end, std::int64_t now_ms) {
   constexpr std::int64_t kNewestTimers = 20'000, kLongestLeaseMs = 24LL * 3600 * 1000;
-  const auto metrics = broker.timer_metrics();
-  if (!metrics) return std::unexpected(metrics.error());
+  const auto metrics = GANTRY_TRY(broker.timer_metrics());
   std::int64_t pending = 0;
-  for (const auto& [topic, timers] : metrics->topics) {
+  for (const auto& [topic, timers] : metrics.topics) {
     if (topic.starts_with(kReviveTopicPrefix)) pending += timers.count;
   }
   for (std::int64_t count = kNewestTimers;; count *= 4) {
-    const auto span = read(broker, std::max<std::int64_t>(0, end - count), end, now_ms);
-    if (!span) return std::unexpected(span.error());
-    if (depth_ == Depth::kNewest || count >= end || span->pending >= pending ||
-        span->first_stored_ms.value_or(0) < now_ms - kLongestLeaseMs)
+    const auto span = GANTRY_TRY(read(broker, std::max<std::int64_t>(0, end - count), end, now_ms));
+    if (depth_ == Depth::kNewest || count >= end || span.pending >= pending ||
+        span.first_stored_ms.value_or(0) < now_ms - kLongestLeaseMs)
       return {};
   }
 }
@@ -48,15 +45,14 @@ Result<PopRecords::Span> PopRecords::read(Broker& broker, std::int64_t from, std
                                           std::int64_t now_ms) {
   Span span;
   for (std::int64_t at = from; at < end;) {
-    const auto pulled = broker.pull(queue_of_timers(), at, 32);
-    if (!pulled) return std::unexpected(pulled.error());
-    for (const Message& timer : pulled->messages) {
+    const auto pulled = GANTRY_TRY(broker.pull(queue_of_timers(), at, 32));
+    for (const Message& timer : pulled.messages) {
       if (!span.first_stored_ms) span.first_stored_ms = timer.store_timestamp_ms;
       if (!timer.property(protocol::property::kRealTopic).starts_with(kReviveTopicPrefix)) continue;
       if (std::atoll(std::string(timer.property("TIMER_OUT_MS")).c_str()) >= now_ms) ++span.pending;
       take(timer);
     }
-    at = std::max(at + 1, pulled->answer.next_offset);
+    at = std::max(at + 1, pulled.answer.next_offset);
   }
   return span;
 }

@@ -58,9 +58,8 @@ struct Popped {
 Result<Popped> popped_of(const protocol::Command& answer, std::string_view who) {
   Popped popped;
   for (const char* name : {"popTime", "invisibleTime", "reviveQid"}) {
-    const auto value = int_field(answer, name, who);
-    if (!value) return std::unexpected(value.error());
-    popped.times += fmt::format("{}{}", popped.times.empty() ? "" : " ", *value);
+    const auto value = GANTRY_TRY(int_field(answer, name, who));
+    popped.times += fmt::format("{}{}", popped.times.empty() ? "" : " ", value);
   }
   popped.starts = by_queue(answer.find("startOffsetInfo").value_or(""));
   return popped;
@@ -89,10 +88,9 @@ Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& ans
   std::vector<PoppedMessage> messages;
   if (has_code(answer, ResponseCode::kPollingTimeout)) return messages;
   if (!has_code(answer, ResponseCode::kSuccess)) return std::unexpected(error_of(answer, who));
-  const auto popped = popped_of(answer, who);
-  if (!popped) return std::unexpected(popped.error());
+  const auto popped = GANTRY_TRY(popped_of(answer, who));
   for (const OfQueue& queue : by_queue(answer.find("msgOffsetInfo").value_or(""))) {
-    const auto start = std::ranges::find_if(popped->starts, [&](const OfQueue& of) {
+    const auto start = std::ranges::find_if(popped.starts, [&](const OfQueue& of) {
       return of.retry == queue.retry && of.queue_id == queue.queue_id;
     });
     const auto queue_id = parse_integer<std::int64_t>(queue.queue_id);
@@ -100,7 +98,7 @@ Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& ans
     while (!offsets.empty()) {
       const std::string_view text = cut(offsets, ',');
       const auto offset = parse_integer<std::int64_t>(text);
-      if (start == popped->starts.end() || !queue_id || !offset) {
+      if (start == popped.starts.end() || !queue_id || !offset) {
         return make_error(ErrorCode::kCorrupt,
                           fmt::format("{}: the response's field msgOffsetInfo has '{}' for queue "
                                       "'{}', which startOffsetInfo does not explain",
@@ -108,7 +106,7 @@ Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& ans
       }
       messages.push_back({topic_of(queue.retry, options.group, topic),
                           static_cast<std::int32_t>(*queue_id), *offset,
-                          fmt::format("{} {} {} {} {} {}", start->value, popped->times, queue.retry,
+                          fmt::format("{} {} {} {} {} {}", start->value, popped.times, queue.retry,
                                       broker_name, queue.queue_id, text)});
     }
   }

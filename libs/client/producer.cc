@@ -38,9 +38,8 @@ Result<Producer::Route*> Producer::route(const std::string& topic) {
       now - known->second.fetched_us < std::chrono::microseconds(options_.route_lifetime).count()) {
     return &known->second;
   }
-  auto data = name_server_.route(topic);
-  if (!data) return std::unexpected(std::move(data).error());
-  auto queues = writable_queues(topic, *data);
+  auto data = GANTRY_TRY(name_server_.route(topic));
+  auto queues = writable_queues(topic, data);
   if (queues.empty()) {
     routes_.erase(topic);
     return make_error(
@@ -75,8 +74,7 @@ Result<QueueAddress> Producer::pinned_queue(const OutgoingMessage& message,
 Result<Producer::Sent> Producer::send(const OutgoingMessage& message) {
   Sent sent;
   sent.message_id = message.id.empty() ? std::string(ids_.next(clock_.wall_ms())) : message.id;
-  const auto properties = property_text(message, sent.message_id);
-  if (!properties) return std::unexpected(properties.error());
+  const auto properties = GANTRY_TRY(property_text(message, sent.message_id));
   std::optional<Error> last;
   std::string failed_broker;
   for (sent.attempts = 1; sent.attempts <= options_.attempts; ++sent.attempts) {
@@ -92,7 +90,7 @@ Result<Producer::Sent> Producer::send(const OutgoingMessage& message) {
     const QueueAddress& target = *chosen;
     auto answer = connections_.call(
         target.address,
-        send_request(message, *properties, target.queue, options_.group, clock_.wall_ms()),
+        send_request(message, properties, target.queue, options_.group, clock_.wall_ms()),
         options_.send_timeout);
     if (answer) {
       auto receipt =

@@ -49,15 +49,12 @@ Result<PullResponse> parse_pull_answer(const protocol::Command& answer, std::str
     default:
       return std::unexpected(error_of(answer, who));
   }
-  const auto next = int_field(answer, "nextBeginOffset", who);
-  if (!next) return std::unexpected(next.error());
-  const auto min = int_field(answer, "minOffset", who);
-  if (!min) return std::unexpected(min.error());
-  const auto max = int_field(answer, "maxOffset", who);
-  if (!max) return std::unexpected(max.error());
-  parsed.next_offset = *next;
-  parsed.min_offset = *min;
-  parsed.max_offset = *max;
+  const auto next = GANTRY_TRY(int_field(answer, "nextBeginOffset", who));
+  const auto min = GANTRY_TRY(int_field(answer, "minOffset", who));
+  const auto max = GANTRY_TRY(int_field(answer, "maxOffset", who));
+  parsed.next_offset = next;
+  parsed.min_offset = min;
+  parsed.max_offset = max;
   return parsed;
 }
 

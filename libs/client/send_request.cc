@@ -207,14 +207,11 @@ Result<SendReceipt> parse_send_answer(const protocol::Command& answer,
     default:
       return std::unexpected(error_of(answer, who));
   }
-  auto id = text_field(answer, "msgId", who);
-  if (!id) return std::unexpected(std::move(id).error());
-  const auto queue_id = int_field(answer, "queueId", who);
-  if (!queue_id) return std::unexpected(queue_id.error());
-  const auto offset = int_field(answer, "queueOffset", who);
-  if (!offset) return std::unexpected(offset.error());
-  SendReceipt receipt{status, std::move(*id), queue, *offset};
-  receipt.queue.queue_id = static_cast<std::int32_t>(*queue_id);
+  auto id = GANTRY_TRY(text_field(answer, "msgId", who));
+  const auto queue_id = GANTRY_TRY(int_field(answer, "queueId", who));
+  const auto offset = GANTRY_TRY(int_field(answer, "queueOffset", who));
+  SendReceipt receipt{status, std::move(id), queue, offset};
+  receipt.queue.queue_id = static_cast<std::int32_t>(queue_id);
   return receipt;
 }
 

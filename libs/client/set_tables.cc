@@ -22,14 +22,12 @@ std::int64_t SetTables::offset_of(std::string_view topic, std::string_view group
 
 Result<void> read_topics(Connections& connections, SetTables& set) {
   Broker leader(connections, set.leader);
-  auto all = leader.topic_configs();
-  if (!all) return std::unexpected(std::move(all).error());
-  const auto system = leader.system_topics();
-  if (!system) return std::unexpected(system.error());
-  for (const std::string& name : *system) all->erase(name);
+  auto all = GANTRY_TRY(leader.topic_configs());
+  const auto system = GANTRY_TRY(leader.system_topics());
+  for (const std::string& name : system) all.erase(name);
   set.topics.clear();
   set.group_topics.clear();
-  for (auto& [name, config] : *all) {
+  for (auto& [name, config] : all) {
     if (name == set.name || name.starts_with("rmq_sys_")) continue;
     const bool is_of_group = protocol::is_retry_topic(name) || protocol::is_dlq_topic(name);
     (is_of_group ? set.group_topics : set.topics).emplace(name, std::move(config));
@@ -39,12 +37,10 @@ Result<void> read_topics(Connections& connections, SetTables& set) {
 
 Result<void> read_groups(Connections& connections, SetTables& set) {
   Broker leader(connections, set.leader);
-  auto groups = leader.group_table();
-  if (!groups) return std::unexpected(std::move(groups).error());
-  auto offsets = leader.consumer_offsets();
-  if (!offsets) return std::unexpected(std::move(offsets).error());
-  set.groups = *std::move(groups);
-  set.offsets = *std::move(offsets);
+  auto groups = GANTRY_TRY(leader.group_table());
+  auto offsets = GANTRY_TRY(leader.consumer_offsets());
+  set.groups = std::move(groups);
+  set.offsets = std::move(offsets);
   return {};
 }
 
@@ -79,10 +75,9 @@ Names groups_of(Sets sets, const std::string& topic) {
 Result<QueueEnds> read_queue_ends(Connections& connections, const SetTables& set,
                                   const std::string& topic) {
   Broker leader(connections, set.leader);
-  const auto stats = leader.topic_stats(topic);
-  if (!stats) return std::unexpected(stats.error());
+  const auto stats = GANTRY_TRY(leader.topic_stats(topic));
   QueueEnds queues;
-  for (const auto& [queue, ends] : stats->offset_table) queues[queue.queue_id] = ends;
+  for (const auto& [queue, ends] : stats.offset_table) queues[queue.queue_id] = ends;
   // RocketMQ's statistics leave out queues that are only readable.
   const protocol::TopicConfig* const config = set.find_topic(topic);
   for (std::int32_t id = 0; config != nullptr && id < config->read_queue_nums; ++id) {

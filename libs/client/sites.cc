@@ -160,11 +160,10 @@ SiteChange::SiteChange(Connections& connections, std::vector<std::string> name_s
       options_(std::move(options)) {}
 
 Result<SiteProgress> SiteChange::round(bool only_checks) {
-  const auto sets = site_sets(connections_, name_servers_, options_.cluster);
-  if (!sets) return std::unexpected(sets.error());
-  for (const SiteSet& set : *sets) options_.expected_sets.insert(set.name);
+  const auto sets = GANTRY_TRY(site_sets(connections_, name_servers_, options_.cluster));
+  for (const SiteSet& set : sets) options_.expected_sets.insert(set.name);
   UnpairedSets unpaired;
-  if (only_checks && options_.action == SiteAction::kSwitch) unpaired = unpaired_sets(*sets);
+  if (only_checks && options_.action == SiteAction::kSwitch) unpaired = unpaired_sets(sets);
   std::set<std::string> names = options_.expected_sets;
   names.insert(unpaired.only_there.begin(), unpaired.only_there.end());
 
@@ -172,12 +171,12 @@ Result<SiteProgress> SiteChange::round(bool only_checks) {
   SiteProgress progress;
   for (const std::string& name : names) {
     if (!options_.only_set.empty() && name != options_.only_set) continue;
-    const auto set = std::ranges::find(*sets, name, &SiteSet::name);
+    const auto set = std::ranges::find(sets, name, &SiteSet::name);
     if (unpaired.only_there.contains(name))
       progress.sets.push_back({name, kFailed, "only the other site runs this broker set"});
     else if (unpaired.only_here.contains(name))
       progress.sets.push_back({name, kFailed, "the other site does not run this broker set"});
-    else if (set == sets->end())
+    else if (set == sets.end())
       progress.sets.push_back({name, kWaiting, "no member reports to the NameServers"});
     else if (set->front() == nullptr)
       progress.sets.push_back({name, kWaiting, "no member leads this broker set"});
@@ -199,10 +198,9 @@ Result<std::string> SiteChange::remainder(const SiteSet& set) const {
   if (front.state != (is_drill ? SiteState::kDrill : SiteState::kPrimary))
     return state_sentence(front);
   // A promoted front has yet to win its election.
-  const auto info = Broker(connections_, front.address).runtime_info();
-  if (!info) return std::unexpected(info.error());
-  const auto leading = info->find("gantryLeading");
-  return leading != info->end() && leading->second == "true" ? "" : "no leader is elected yet";
+  const auto info = GANTRY_TRY(Broker(connections_, front.address).runtime_info());
+  const auto leading = info.find("gantryLeading");
+  return leading != info.end() && leading->second == "true" ? "" : "no leader is elected yet";
 }
 
 SetProgress SiteChange::step(const SiteSet& set, bool only_checks) {

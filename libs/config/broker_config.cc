@@ -295,9 +295,8 @@ Result<Loaded<BrokerConfig>> load_broker_config(const Inputs& inputs, const Host
 }
 
 Result<std::vector<NamedPort>> check_broker_file(const Inputs& inputs, std::string_view text) {
-  const auto loaded = load(inputs, parse_entries(inputs.file, text), detect_host());
-  if (!loaded) return std::unexpected(loaded.error());
-  return ports_of(loaded->config);
+  const auto loaded = GANTRY_TRY(load(inputs, parse_entries(inputs.file, text), detect_host()));
+  return ports_of(loaded.config);
 }
 
 std::vector<NamedPort> ports_of(const BrokerConfig& config) {
@@ -339,9 +338,8 @@ Result<std::vector<Updated>> update(BrokerConfig& config, std::span<const Entry>
 
 Result<Updated> update(BrokerConfig& config, std::string_view key, std::string_view value) {
   const Entry entry{std::string(key), std::string(value)};
-  const auto updated = update(config, std::span(&entry, 1));
-  if (!updated) return std::unexpected(updated.error());
-  return updated->front();
+  const auto updated = GANTRY_TRY(update(config, std::span(&entry, 1)));
+  return updated.front();
 }
 
 Reread take_over(BrokerConfig& running, const BrokerConfig& read) {

@@ -87,8 +87,7 @@ std::string replace_lines(const std::vector<std::string_view>& lines,
 
 Result<std::string> set_value(std::string_view text, Syntax syntax, std::string_view key,
                               std::string_view value) {
-  const auto entries = parse(text, syntax);
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(parse(text, syntax));
   std::string line;
   if (syntax == Syntax::kYaml) {
     line = yaml_line(key, value);
@@ -96,16 +95,16 @@ Result<std::string> set_value(std::string_view text, Syntax syntax, std::string_
     append_property(line, key, value);
   }
   const auto lines = lines_with_endings(text);
-  const auto last_of_key = std::ranges::find(entries->rbegin(), entries->rend(), key, &Entry::key);
+  const auto last_of_key = std::ranges::find(entries.rbegin(), entries.rend(), key, &Entry::key);
   auto range = std::pair(lines.size(), lines.size());
-  if (last_of_key != entries->rend()) {
-    range = lines_of(*entries, static_cast<std::size_t>(entries->rend() - last_of_key) - 1, lines);
+  if (last_of_key != entries.rend()) {
+    range = lines_of(entries, static_cast<std::size_t>(entries.rend() - last_of_key) - 1, lines);
   }
   std::string edited = replace_lines(lines, range, line);
 
   // Unusual files (several keys on one line, a backslash before the end) may not take the edit;
   // reading the result back decides.
-  auto expected = effective(*entries);
+  auto expected = effective(entries);
   expected.insert_or_assign(std::string(key), std::string(value));
   const auto result = parse(edited, syntax);
   if (!result || effective(*result) != expected) {

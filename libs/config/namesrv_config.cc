@@ -61,9 +61,8 @@ Result<std::vector<Updated>> update(NamesrvConfig& config, std::span<const Entry
 
 Result<Updated> update(NamesrvConfig& config, std::string_view key, std::string_view value) {
   const Entry entry{std::string(key), std::string(value)};
-  const auto updated = update(config, std::span(&entry, 1));
-  if (!updated) return std::unexpected(updated.error());
-  return updated->front();
+  const auto updated = GANTRY_TRY(update(config, std::span(&entry, 1)));
+  return updated.front();
 }
 
 std::vector<NamedPort> ports_of(const NamesrvConfig& config) {

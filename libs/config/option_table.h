@@ -407,13 +407,9 @@ Result<std::vector<Updated>> update_with(const Program<Config>& program, Config&
   Updater<Config> updater(program, config);
   std::vector<Updated> result;
   for (const Entry& entry : changes) {
-    const auto updated = updater.change(entry);
-    if (!updated) return std::unexpected(updated.error());
-    result.push_back(*updated);
+    result.push_back(GANTRY_TRY(updater.change(entry)));
   }
-  auto changed = updater.finish(check);
-  if (!changed) return std::unexpected(std::move(changed).error());
-  config = std::move(*changed);
+  config = GANTRY_TRY(updater.finish(check));
   return result;
 }
 

@@ -45,9 +45,8 @@ Syntax syntax_of(std::string_view path) {
 }
 
 Result<std::vector<Entry>> load_entries(const std::string& path) {
-  const auto text = read_text(path);
-  if (!text) return std::unexpected(text.error());
-  return parse_entries(path, *text);
+  const auto text = GANTRY_TRY(read_text(path));
+  return parse_entries(path, text);
 }
 
 Result<std::vector<Entry>> parse_entries(const std::string& path, std::string_view text) {

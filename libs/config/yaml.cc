@@ -52,9 +52,8 @@ Result<std::vector<Entry>> flatten(const YAML::Node& root) {
     if (!seen.insert(key).second) {
       return yaml_error(pair.first.Mark(), "key \"" + key + "\" is given twice");
     }
-    auto value = value_text(pair.second, key);
-    if (!value) return std::unexpected(std::move(value).error());
-    entries.push_back({key, std::move(*value), line_of(pair.first.Mark())});
+    auto value = GANTRY_TRY(value_text(pair.second, key));
+    entries.push_back({key, std::move(value), line_of(pair.first.Mark())});
   }
   return entries;
 }

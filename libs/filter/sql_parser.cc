@@ -21,8 +21,7 @@ class SqlParser {
 
   Result<SqlExpression> parse() {
     GANTRY_TRY(advance());
-    const auto root = any_of();
-    if (!root) return std::unexpected(root.error());
+    GANTRY_TRY(any_of());
     if (token_.kind != SqlToken::Kind::kEnd) return expected("AND, OR or the end");
     return std::move(expression_);
   }
@@ -32,9 +31,7 @@ class SqlParser {
   static constexpr int kDepthMax = 100;
 
   Result<void> advance() {
-    auto token = lexer_.next();
-    if (!token) return std::unexpected(token.error());
-    token_ = *std::move(token);
+    token_ = GANTRY_TRY(lexer_.next());
     return {};
   }
   // Whether it was there; goes on behind it.
@@ -80,9 +77,7 @@ class SqlParser {
       const auto next = (this->*part)();
       if (!next) return next;
       parts.push_back(*next);
-      const auto joins = take(word);
-      if (!joins) return std::unexpected(joins.error());
-      more = *joins;
+      more = GANTRY_TRY(take(word));
     }
     return parts.size() == 1 ? parts.front() : add({kind, std::move(parts)});
   }
@@ -107,11 +102,10 @@ class SqlParser {
 
   Index is_null(std::uint32_t value) {
     GANTRY_TRY(advance());
-    const auto negated = take("NOT");
-    if (!negated) return std::unexpected(negated.error());
+    const auto negated = GANTRY_TRY(take("NOT"));
     if (!token_.is("NULL")) return expected("NULL");
     GANTRY_TRY(advance());
-    return negate_if(*negated, add({Kind::kIsNull, {value}}));
+    return negate_if(negated, add({Kind::kIsNull, {value}}));
   }
 
   Index comparison() {

@@ -80,14 +80,13 @@ Result<Response> send(const ClientRequest& request) {
   std::string target = request.path;
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
     const std::string origin = origin_of(host_port, own);
-    const auto answer = perform(request, own, origin, target);
-    if (!answer) return std::unexpected(answer.error());
-    if (!*answer) {
-      return make_error(answer->error() == httplib::Error::Connection ? ErrorCode::kUnavailable
-                                                                      : ErrorCode::kTimeout,
-                        origin + " is unreachable: " + httplib::to_string(answer->error()));
+    const auto answer = GANTRY_TRY(perform(request, own, origin, target));
+    if (!answer) {
+      return make_error(answer.error() == httplib::Error::Connection ? ErrorCode::kUnavailable
+                                                                     : ErrorCode::kTimeout,
+                        origin + " is unreachable: " + httplib::to_string(answer.error()));
     }
-    const httplib::Response& response = answer->value();
+    const httplib::Response& response = answer.value();
     const std::string location = response.get_header_value("Location");
     if (response.status / 100 != 3 || location.empty()) {
       return Response{response.status, response.get_header_value("Content-Type"), response.body,

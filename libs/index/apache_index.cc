@@ -53,9 +53,8 @@ class ApacheIndex::IndexFile {
  public:
   static Result<std::shared_ptr<const IndexFile>> open(const ApacheIndexOptions& options,
                                                        const std::string& path) {
-    auto file = options.files->open(path, io::OpenMode::kRead);
-    if (!file) return std::unexpected(std::move(file).error());
-    auto opened = std::make_shared<IndexFile>(options, std::move(*file));
+    auto file = GANTRY_TRY(options.files->open(path, io::OpenMode::kRead));
+    auto opened = std::make_shared<IndexFile>(options, std::move(file));
     GANTRY_TRY(opened->load());
     return opened;
   }
@@ -75,32 +74,30 @@ class ApacheIndex::IndexFile {
     for (int links = 0; *number != 0; ++links) {
       if (search.full()) return {};
       if (links == kChainMax) return corrupt_file(path(), "a chain of entries is too long");
-      const auto entry = read_entry(*number);
-      if (!entry) return std::unexpected(entry.error());
-      const std::int64_t at_ms = header_.begin_ms + entry->seconds * kMillisPerSecond;
-      if (entry->hash == search.hash() && entry->position.v >= 0 && entry->position < end &&
+      const auto entry = GANTRY_TRY(read_entry(*number));
+      const std::int64_t at_ms = header_.begin_ms + entry.seconds * kMillisPerSecond;
+      if (entry.hash == search.hash() && entry.position.v >= 0 && entry.position < end &&
           search.wants(at_ms, at_ms + kMillisPerSecond - 1)) {
-        search.accept(entry->position);
+        search.accept(entry.position);
       }
       // Links lead to older entries, which have lower numbers; so this ends.
-      if (entry->previous < 0 || entry->previous >= *number) {
-        return corrupt_file(path(), fmt::format("entry {} links to {}", *number, entry->previous));
+      if (entry.previous < 0 || entry.previous >= *number) {
+        return corrupt_file(path(), fmt::format("entry {} links to {}", *number, entry.previous));
       }
       if (search.before(at_ms + kMillisPerSecond - 1)) return {};
-      number = entry->previous;
+      number = entry.previous;
     }
     return {};
   }
 
  private:
   Result<void> load() {
-    const auto bytes = file_->size();
-    if (!bytes) return std::unexpected(bytes.error());
+    const auto bytes = GANTRY_TRY(file_->size());
     const std::uint64_t expected = kHeaderBytes + std::uint64_t{slots_} * kSlotBytes +
                                    std::uint64_t{entries_max_} * kEntryBytes;
-    if (static_cast<std::uint64_t>(*bytes) != expected) {
+    if (static_cast<std::uint64_t>(bytes) != expected) {
       return corrupt_file(path(), fmt::format("{} bytes, expected {} for {} slots and {} entries",
-                                              *bytes, expected, slots_, entries_max_));
+                                              bytes, expected, slots_, entries_max_));
     }
     std::array<char, kHeaderBytes> raw{};
     GANTRY_TRY(read(0, raw));
@@ -126,9 +123,8 @@ class ApacheIndex::IndexFile {
   }
 
   Result<void> read(std::int64_t offset, std::span<char> out) const {
-    const auto n = file_->read_at(offset, out);
-    if (!n) return std::unexpected(n.error());
-    if (*n != out.size()) return corrupt_file(path(), "cut short");
+    const auto n = GANTRY_TRY(file_->read_at(offset, out));
+    if (n != out.size()) return corrupt_file(path(), "cut short");
     return {};
   }
 

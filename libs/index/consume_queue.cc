@@ -21,9 +21,8 @@ template <class Pred>
 Result<QueueOffset> partition_point(QueueOffset from, QueueOffset to, Pred&& pred) {
   while (from < to) {
     const QueueOffset middle = from + (to - from) / 2;
-    const Result<bool> before = pred(middle);
-    if (!before) return std::unexpected(before.error());
-    if (*before) {
+    const auto before = GANTRY_TRY(pred(middle));
+    if (before) {
       from = middle + 1;
     } else {
       to = middle;
@@ -43,23 +42,21 @@ ConsumeQueue::ConsumeQueue(io::FileSystem& fs, std::string directory, std::int64
       watch_(watch) {}
 
 Result<void> ConsumeQueue::load(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
-  const auto exists = fs_.exists(directory_);
-  if (!exists) return std::unexpected(exists.error());
-  if (!*exists) return {};
+  const auto exists = GANTRY_TRY(fs_.exists(directory_));
+  if (!exists) return {};
   directory_inherited_ = true;
-  const auto entries = fs_.list(directory_);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(fs_.list(directory_));
+  for (const io::DirectoryEntry& entry : entries) {
     const auto start = replog::parse_position_file_name(entry.name);
     if (!start || *start % file_bytes_ != 0) continue;
     files_.push_back(*start);
   }
   if (files_.empty()) return {};
   GANTRY_TRY(keep_one_run(log_applied));
-  const auto end = writes_lost ? end_among_pieces(log_applied) : end_of_whole(log_applied);
-  if (!end) return std::unexpected(end.error());
+  const auto end =
+      GANTRY_TRY(writes_lost ? end_among_pieces(log_applied) : end_of_whole(log_applied));
   min_ = QueueOffset(files_.front() / kEntryBytes);
-  max_ = next_ = written_ = tail_start_ = *end;
+  max_ = next_ = written_ = tail_start_ = end;
   GANTRY_TRY(erase_behind_max(writes_lost));
   return trim(log_begin);
 }
@@ -87,17 +84,16 @@ std::optional<SavedQueue> ConsumeQueue::save() const {
 Result<void> ConsumeQueue::keep_one_run(LogPosition log_applied) {
   for (std::size_t i = files_.size() - 1; i > 0; --i) {
     if (files_[i - 1] + file_bytes_ == files_[i]) continue;
-    const auto older = begins_below(files_[i], log_applied);
-    if (!older) return std::unexpected(older.error());
+    const auto older = GANTRY_TRY(begins_below(files_[i], log_applied));
     const auto hole = files_.begin() + static_cast<std::ptrdiff_t>(i);
     const std::vector<std::int64_t> gone =
-        *older ? std::vector(files_.begin(), hole) : std::vector(hole, files_.end());
+        older ? std::vector(files_.begin(), hole) : std::vector(hole, files_.end());
     directory_unsynced_ = true;
     for (const std::int64_t start : gone) {
       GANTRY_TRY(remove_file(start));
       std::erase(files_, start);
     }
-    if (*older) return {};
+    if (older) return {};
   }
   return {};
 }
@@ -110,9 +106,8 @@ Result<bool> ConsumeQueue::begins_below(std::int64_t file, LogPosition log_appli
 }
 
 Result<bool> ConsumeQueue::lies_below(QueueOffset offset, LogPosition log_applied) {
-  const auto entry = read_disk(offset);
-  if (!entry) return std::unexpected(entry.error());
-  return entry->size > 0 && entry->position < log_applied;
+  const auto entry = GANTRY_TRY(read_disk(offset));
+  return entry.size > 0 && entry.position < log_applied;
 }
 
 // Nothing that was written is missing: entries lie in the order of their positions.
@@ -125,9 +120,8 @@ Result<QueueOffset> ConsumeQueue::end_of_whole(LogPosition log_applied) {
   QueueOffset from = first;
   for (std::int64_t step = 1; last_file + (step - 1) < limit; step *= 2) {
     const QueueOffset probe = last_file + (step - 1);
-    const auto below = is_below(probe);
-    if (!below) return std::unexpected(below.error());
-    if (!*below) return partition_point(from, probe, is_below);
+    const auto below = GANTRY_TRY(is_below(probe));
+    if (!below) return partition_point(from, probe, is_below);
     from = probe + 1;
   }
   return partition_point(from, limit, is_below);
@@ -140,9 +134,8 @@ Result<QueueOffset> ConsumeQueue::end_of_whole(LogPosition log_applied) {
 Result<QueueOffset> ConsumeQueue::end_among_pieces(LogPosition log_applied) {
   std::size_t file = files_.size() - 1;
   while (file > 0) {
-    const auto below = begins_below(files_[file], log_applied);
-    if (!below) return std::unexpected(below.error());
-    if (*below) break;
+    const auto below = GANTRY_TRY(begins_below(files_[file], log_applied));
+    if (below) break;
     --file;
   }
   const QueueOffset first(files_[file] / kEntryBytes);
@@ -150,18 +143,16 @@ Result<QueueOffset> ConsumeQueue::end_among_pieces(LogPosition log_applied) {
   LogPosition before(-1);
   std::string bytes(kScanEntries * kEntry, '\0');
   for (QueueOffset at = first; at - first < entries_per_file(); at = at + kScanEntries) {
-    auto opened = file_for(at.v * kEntryBytes);
-    if (!opened) return std::unexpected(opened.error());
-    const auto n = (*opened)->read_at(at.v * kEntryBytes - open_start_, bytes);
-    if (!n) return std::unexpected(n.error());
-    for (std::size_t i = 0; i < *n / kEntry; ++i) {
+    auto opened = GANTRY_TRY(file_for(at.v * kEntryBytes));
+    const auto n = GANTRY_TRY(opened->read_at(at.v * kEntryBytes - open_start_, bytes));
+    for (std::size_t i = 0; i < n / kEntry; ++i) {
       const QueueEntry entry = QueueEntry::decode(bytes.data() + i * kEntry);
       if (entry.blank()) continue;
       if (entry.size <= 0 || entry.position >= log_applied || entry.position <= before) return end;
       before = entry.position;
       end = at + static_cast<std::int64_t>(i) + 1;
     }
-    if (*n < bytes.size()) break;
+    if (n < bytes.size()) break;
   }
   return end;
 }
@@ -174,9 +165,8 @@ Result<void> ConsumeQueue::erase_behind_max(bool writes_lost) {
     directory_unsynced_ = true;
   }
   if (from >= files_.back() + file_bytes_) return {};
-  auto file = file_for(from);
-  if (!file) return std::unexpected(file.error());
-  return zero_written(**file, from - files_.back(), writes_lost);
+  auto file = GANTRY_TRY(file_for(from));
+  return zero_written(*file, from - files_.back(), writes_lost);
 }
 
 // Only what is not zero is overwritten: the rest has no blocks yet, and the disk may be full. What
@@ -186,9 +176,8 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
   while (at < file_bytes_) {
     const auto want = static_cast<std::size_t>(
         std::min<std::int64_t>(file_bytes_ - at, static_cast<std::int64_t>(bytes.size())));
-    const auto n = file.read_at(at, {bytes.data(), want});
-    if (!n) return std::unexpected(n.error());
-    const std::string_view read(bytes.data(), *n);
+    const auto n = GANTRY_TRY(file.read_at(at, {bytes.data(), want}));
+    const std::string_view read(bytes.data(), n);
     const std::size_t first = read.find_first_not_of('\0');
     if (first != std::string_view::npos) {
       const std::size_t last = read.find_last_not_of('\0');
@@ -196,7 +185,7 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
                            static_cast<std::int64_t>(last - first + 1)));
       mark_unsynced(open_start_);
     }
-    if (*n < want) {  // its size was lost
+    if (n < want) {  // its size was lost
       mark_unsynced(open_start_);
       return file.truncate(file_bytes_);
     }
@@ -322,9 +311,8 @@ Result<std::size_t> ConsumeQueue::read(QueueOffset from, std::span<QueueEntry> o
 
 Result<QueueEntry> ConsumeQueue::at(QueueOffset offset) const {
   QueueEntry entry;
-  const auto n = read(offset, {&entry, 1});
-  if (!n) return std::unexpected(n.error());
-  if (*n == 0) {
+  const auto n = GANTRY_TRY(read(offset, {&entry, 1}));
+  if (n == 0) {
     return make_error(ErrorCode::kNotFound, fmt::format("{}: no entry {}", directory_, offset.v));
   }
   return entry;
@@ -333,13 +321,12 @@ Result<QueueEntry> ConsumeQueue::at(QueueOffset offset) const {
 Result<std::optional<QueueEntry>> ConsumeQueue::first() const {
   QueueEntry entries[64];
   for (QueueOffset from = min_; from < max_;) {
-    const auto n = read(from, entries);
-    if (!n) return std::unexpected(n.error());
-    if (*n == 0) break;
-    for (std::size_t i = 0; i < *n; ++i) {
+    const auto n = GANTRY_TRY(read(from, entries));
+    if (n == 0) break;
+    for (std::size_t i = 0; i < n; ++i) {
       if (!entries[i].blank()) return entries[i];
     }
-    from += static_cast<std::int64_t>(*n);
+    from += static_cast<std::int64_t>(n);
   }
   return std::nullopt;
 }
@@ -347,9 +334,8 @@ Result<std::optional<QueueEntry>> ConsumeQueue::first() const {
 Result<std::optional<QueueEntry>> ConsumeQueue::last() const {
   for (QueueOffset i = max_; i > min_;) {
     i = i - 1;
-    const auto entry = at(i);
-    if (!entry) return std::unexpected(entry.error());
-    if (!entry->blank()) return *entry;
+    const auto entry = GANTRY_TRY(at(i));
+    if (!entry.blank()) return entry;
   }
   return std::nullopt;
 }
@@ -367,12 +353,10 @@ QueueView ConsumeQueue::view() const {
 }
 
 Result<QueueEntry> ConsumeQueue::read_disk(QueueOffset offset) {
-  auto file = file_for(offset.v * kEntryBytes);
-  if (!file) return std::unexpected(file.error());
+  auto file = GANTRY_TRY(file_for(offset.v * kEntryBytes));
   char bytes[kEntry] = {};
-  const auto n = (*file)->read_at(offset.v * kEntryBytes - open_start_, bytes);
-  if (!n) return std::unexpected(n.error());
-  return *n == kEntry ? QueueEntry::decode(bytes) : QueueEntry{};
+  const auto n = GANTRY_TRY(file->read_at(offset.v * kEntryBytes - open_start_, bytes));
+  return n == kEntry ? QueueEntry::decode(bytes) : QueueEntry{};
 }
 
 Result<io::File*> ConsumeQueue::file_for(std::int64_t byte_offset) const {
@@ -487,10 +471,9 @@ Result<QueueOffset> ConsumeQueue::first_from(LogPosition log_begin) {
   const auto is_gone = [&](QueueOffset offset) -> Result<bool> {
     // A blank counts like the next message.
     for (; offset < kept; ++offset) {
-      const auto entry = at(offset);
-      if (!entry) return std::unexpected(entry.error());
-      if (entry->blank()) continue;
-      if (entry->position < log_begin) return true;
+      const auto entry = GANTRY_TRY(at(offset));
+      if (entry.blank()) continue;
+      if (entry.position < log_begin) return true;
       kept = offset;
     }
     return false;
@@ -513,9 +496,7 @@ Result<void> ConsumeQueue::trim(LogPosition log_begin) {
 
 Result<void> ConsumeQueue::advance_min(LogPosition log_begin) {
   if (min_ >= max_) return {};
-  const auto keep = first_from(log_begin);
-  if (!keep) return std::unexpected(keep.error());
-  min_ = *keep;
+  min_ = GANTRY_TRY(first_from(log_begin));
   return {};
 }
 
@@ -534,9 +515,8 @@ Result<void> ConsumeQueue::destroy() {
   unsynced_.clear();
   tail_.clear();
   files_.clear();
-  const auto exists = fs_.exists(directory_);
-  if (!exists) return std::unexpected(exists.error());
-  if (*exists) GANTRY_TRY(fs_.remove_recursively(directory_));
+  const auto exists = GANTRY_TRY(fs_.exists(directory_));
+  if (exists) GANTRY_TRY(fs_.remove_recursively(directory_));
   return {};
 }
 

@@ -52,20 +52,19 @@ Result<bool> ConsumeQueue::overwrite_in_file(QueueOffset first,
   open_.close();  // it may have been deleted
   open_start_ = -1;
   GANTRY_TRY(fs_.create_directories(directory_));
-  const auto file = fs_.open(path_of(start), io::OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
+  const auto file = GANTRY_TRY(fs_.open(path_of(start), io::OpenMode::kCreate));
   if (!std::ranges::binary_search(files_, start)) {
     files_.insert(std::ranges::upper_bound(files_, start), start);
   }
   mark_unsynced(start);
-  if (const std::int64_t size = (*file)->size().value_or(0); size < file_bytes_) {
+  if (const std::int64_t size = file->size().value_or(0); size < file_bytes_) {
     directory_unsynced_ = true;
-    GANTRY_TRY((*file)->truncate(file_bytes_));
+    GANTRY_TRY(file->truncate(file_bytes_));
     report_damage({std::max(min_, QueueOffset((start + size) / kEntryBytes)),
                    std::min(written_, QueueOffset((start + file_bytes_) / kEntryBytes))});
   }
   std::string bytes(entries.size() * QueueEntry::kBytes, '\0'), stored = bytes;
-  bool differs = !(*file)->read_at(at, stored);
+  bool differs = !file->read_at(at, stored);
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const QueueOffset offset = first + static_cast<std::int64_t>(i);
     entries[i].encode(&bytes[i * QueueEntry::kBytes]);
@@ -76,8 +75,8 @@ Result<bool> ConsumeQueue::overwrite_in_file(QueueOffset first,
     differs |= QueueEntry::decode(cached) != entries[i];
     entries[i].encode(cached);
   }
-  GANTRY_TRY((*file)->write_at(at, bytes));
-  GANTRY_TRY((*file)->read_at(at, stored));
+  GANTRY_TRY(file->write_at(at, bytes));
+  GANTRY_TRY(file->read_at(at, stored));
   if (stored == bytes) return differs;
   return make_error(ErrorCode::kIo, path_of(start) + " does not keep what is written to it");
 }
@@ -89,10 +88,10 @@ Result<bool> ConsumeQueue::overwrite(QueueOffset first, std::span<const QueueEnt
   bool differs = false;
   for (QueueOffset at = first; at < end;) {
     const std::int64_t count = std::min(end - at, entries_per_file() - at.v % entries_per_file());
-    const auto changed = overwrite_in_file(
-        at, entries.subspan(static_cast<std::size_t>(at - first), static_cast<std::size_t>(count)));
-    if (!changed) return std::unexpected(changed.error());
-    differs |= *changed;
+    const auto changed =
+        GANTRY_TRY(overwrite_in_file(at, entries.subspan(static_cast<std::size_t>(at - first),
+                                                         static_cast<std::size_t>(count))));
+    differs |= changed;
     at += count;
   }
   if (first <= damage_.from) damage_.from = std::max(damage_.from, end);

@@ -45,11 +45,10 @@ Result<std::unique_ptr<KeyIndex>> KeyIndex::open(std::string directory, KeyIndex
   if (options.apache == nullptr) options.apache_end = LogPosition(0);
   GANTRY_TRY(check(options));
   GANTRY_TRY(options.files->create_directories(directory));
-  auto loaded = load_runs(*options.files, directory, options.log_begin);
-  if (!loaded) return std::unexpected(std::move(loaded).error());
+  auto loaded = GANTRY_TRY(load_runs(*options.files, directory, options.log_begin));
   try {
     auto worker =
-        std::make_unique<KeyIndexWorker>(std::move(directory), options, std::move(*loaded));
+        std::make_unique<KeyIndexWorker>(std::move(directory), options, std::move(loaded));
     const auto truncated = worker->truncate(options.log_end);
     if (!truncated) {
       kLog.warn("a key index run beyond the log's end could not be shortened reason={}",

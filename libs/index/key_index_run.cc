@@ -25,30 +25,26 @@ std::unexpected<Error> in_file(const std::string& path, const Error& error) {
 }  // namespace
 
 Result<RunPtr> RunFile::open(io::FileSystem& fs, const std::string& path) {
-  auto file = fs.open(path, io::OpenMode::kRead);
-  if (!file) return std::unexpected(std::move(file).error());
-  const std::shared_ptr<RunFile> run(new RunFile(std::move(*file), path));
+  auto file = GANTRY_TRY(fs.open(path, io::OpenMode::kRead));
+  const std::shared_ptr<RunFile> run(new RunFile(std::move(file), path));
   GANTRY_TRY(run->load());
   return run;
 }
 
 Result<void> RunFile::load() {
-  const auto bytes = file_->size();
-  if (!bytes) return std::unexpected(bytes.error());
+  const auto bytes = GANTRY_TRY(file_->size());
   std::string head(kRunHeaderBytes, '\0');
-  const auto n = file_->read_at(0, head);
-  if (!n) return std::unexpected(n.error());
-  head.resize(*n);
-  auto header = decode_run_header(head, *bytes);
+  const auto n = GANTRY_TRY(file_->read_at(0, head));
+  head.resize(n);
+  auto header = decode_run_header(head, bytes);
   if (!header) return in_file(path_, header.error());
   header_ = *header;
 
   fence_.resize(header_.block_count());
   const std::span<char> fence(reinterpret_cast<char*>(fence_.data()),
                               fence_.size() * sizeof(std::uint32_t));
-  const auto got = file_->read_at(header_.fence_at(), fence);
-  if (!got) return std::unexpected(got.error());
-  if (*got != fence.size() || crc32(as_bytes(fence_)) != header_.fence_crc ||
+  const auto got = GANTRY_TRY(file_->read_at(header_.fence_at(), fence));
+  if (got != fence.size() || crc32(as_bytes(fence_)) != header_.fence_crc ||
       !std::ranges::is_sorted(fence_)) {
     return make_error(ErrorCode::kCorrupt, fmt::format("{}: the fence is corrupt", path_));
   }
@@ -58,9 +54,8 @@ Result<void> RunFile::load() {
 Result<void> RunFile::read_blocks(std::uint64_t first, std::uint64_t count, char* out) const {
   const std::size_t bytes = count * kRunBlockBytes;
   const auto at = static_cast<std::int64_t>(kRunHeaderBytes + first * kRunBlockBytes);
-  const auto n = file_->read_at(at, std::span<char>(out, bytes));
-  if (!n) return std::unexpected(n.error());
-  if (*n != bytes) return make_error(ErrorCode::kCorrupt, fmt::format("{}: truncated", path_));
+  const auto n = GANTRY_TRY(file_->read_at(at, std::span<char>(out, bytes)));
+  if (n != bytes) return make_error(ErrorCode::kCorrupt, fmt::format("{}: truncated", path_));
   return {};
 }
 
@@ -112,9 +107,7 @@ Result<std::unique_ptr<RunWriter>> RunWriter::create(io::FileSystem& fs,
                                                      const std::string& directory,
                                                      const Spec& spec) {
   std::unique_ptr<RunWriter> writer(new RunWriter(fs, directory, spec));
-  auto file = fs.open(writer->path_ + ".tmp", io::OpenMode::kCreate);
-  if (!file) return std::unexpected(std::move(file).error());
-  writer->file_ = std::move(*file);
+  writer->file_ = GANTRY_TRY(fs.open(writer->path_ + ".tmp", io::OpenMode::kCreate));
   GANTRY_TRY(writer->file_->truncate(0));
   return writer;
 }
@@ -205,19 +198,18 @@ Result<RunPtr> write_buffer(io::FileSystem& fs, const std::string& directory,
                             std::vector<std::uint64_t>& scratch, std::uint64_t& bytes_written) {
   const KeyBuffer& buffer = *sealed.buffer;
   const auto times = sealed.size == 0 ? KeyBuffer::Times{} : buffer.times(sealed.size);
-  auto writer =
-      RunWriter::create(fs, directory, {0, sealed.range, times.oldest_ms, times.newest_ms});
-  if (!writer) return std::unexpected(std::move(writer).error());
+  auto writer = GANTRY_TRY(
+      RunWriter::create(fs, directory, {0, sealed.range, times.oldest_ms, times.newest_ms}));
   sort_by_hash(buffer.hashes(sealed.size), order, scratch);
   const auto index = [&](std::size_t i) {
     return static_cast<std::size_t>(order[i] & 0xFFFFFFFFU);
   };
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (i + kPrefetch < order.size()) buffer.prefetch(index(i + kPrefetch));
-    (*writer)->add(buffer.with_hash(static_cast<std::uint32_t>(order[i] >> 32), index(i)));
+    writer->add(buffer.with_hash(static_cast<std::uint32_t>(order[i] >> 32), index(i)));
   }
-  auto run = (*writer)->finish();
-  bytes_written += (*writer)->bytes_written();
+  auto run = writer->finish();
+  bytes_written += writer->bytes_written();
   return run;
 }
 

@@ -27,18 +27,16 @@ Result<RunPtr> load_run(io::FileSystem& fs, const std::string& directory, const 
   }
   if (run) return run;
   // Only content may be set aside: that a file cannot be opened is the machine's state.
-  const auto opened = fs.open(path, io::OpenMode::kRead);
-  if (!opened) return std::unexpected(opened.error());
+  GANTRY_TRY(fs.open(path, io::OpenMode::kRead));
   set_run_aside(fs, directory, path, std::nullopt, run.error());
   return RunPtr{};
 }
 
 Result<RunList> load_all(io::FileSystem& fs, const std::string& directory, LogPosition log_begin,
                          std::uint64_t& damaged) {
-  auto entries = fs.list(directory);
-  if (!entries) return std::unexpected(std::move(entries).error());
+  auto entries = GANTRY_TRY(fs.list(directory));
   RunList runs;
-  for (const io::DirectoryEntry& e : *entries) {
+  for (const io::DirectoryEntry& e : entries) {
     std::string_view name = e.name;
     if (name.ends_with(kTemporarySuffix)) {
       GANTRY_TRY(fs.remove(directory + "/" + e.name));
@@ -55,9 +53,8 @@ Result<RunList> load_all(io::FileSystem& fs, const std::string& directory, LogPo
       kLog.warn("ignoring a file that is not a key index run file={}/{}", directory, e.name);
       continue;
     }
-    auto run = load_run(fs, directory, e.name, *parsed);
-    if (!run) return std::unexpected(std::move(run).error());
-    *run == nullptr ? static_cast<void>(++damaged) : runs.push_back(std::move(*run));
+    auto run = GANTRY_TRY(load_run(fs, directory, e.name, *parsed));
+    run == nullptr ? static_cast<void>(++damaged) : runs.push_back(std::move(run));
   }
   return runs;
 }
@@ -130,10 +127,9 @@ void set_run_aside(io::FileSystem& fs, const std::string& directory, const std::
 Result<LoadedRuns> load_runs(io::FileSystem& fs, const std::string& directory,
                              LogPosition log_begin) {
   LoadedRuns loaded;
-  auto all = load_all(fs, directory, log_begin, loaded.damaged);
-  if (!all) return std::unexpected(std::move(all).error());
-  std::ranges::sort(*all, wider_first);
-  for (RunPtr& run : *all) {
+  auto all = GANTRY_TRY(load_all(fs, directory, log_begin, loaded.damaged));
+  std::ranges::sort(all, wider_first);
+  for (RunPtr& run : all) {
     if (run->range().end <= log_begin) {
       GANTRY_TRY(fs.remove(run->path()));
       continue;

@@ -67,13 +67,11 @@ Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bo
   log_begin_ = log_begin;
   appended_ = durable_ = log_applied;
   const StoreStamp stamp{log_begin, log_applied, file_bytes_};
-  const auto saved = take_saved_bounds(stamp);
-  if (!saved) return std::unexpected(saved.error());
-  const auto topics = fs_.list(directory_);
-  if (!topics) return std::unexpected(topics.error());
-  for (const io::DirectoryEntry& topic : *topics) {
+  const auto saved = GANTRY_TRY(take_saved_bounds(stamp));
+  const auto topics = GANTRY_TRY(fs_.list(directory_));
+  for (const io::DirectoryEntry& topic : topics) {
     if (!topic.is_directory) continue;
-    if (const auto known = saved->find(topic.name); known != saved->end() && !writes_lost) {
+    if (const auto known = saved.find(topic.name); known != saved.end() && !writes_lost) {
       for (const SavedQueue& queue : known->second) get(topic.name, queue.id).restore(queue);
     } else {
       GANTRY_TRY(load_topic(topic.name, stamp, writes_lost));
@@ -84,9 +82,8 @@ Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bo
 
 Result<void> QueueStore::load_topic(const std::string& topic, const StoreStamp& stamp,
                                     bool writes_lost) {
-  const auto queues = fs_.list(directory_ + "/" + topic);
-  if (!queues) return std::unexpected(queues.error());
-  for (const io::DirectoryEntry& queue : *queues) {
+  const auto queues = GANTRY_TRY(fs_.list(directory_ + "/" + topic));
+  for (const io::DirectoryEntry& queue : queues) {
     const auto id = parse_queue_id(queue.name);
     if (!queue.is_directory || !id) continue;
     ConsumeQueue& loaded = get(topic, *id);
@@ -231,9 +228,8 @@ Result<void> QueueStore::clear() {
   if (auto removed = fs_.remove(synced_bounds_path());
       !removed && removed.error().code != ErrorCode::kNotFound)
     return removed;
-  const auto exists = fs_.exists(directory_);
-  if (!exists) return std::unexpected(exists.error());
-  if (*exists) GANTRY_TRY(fs_.remove_recursively(directory_));
+  const auto exists = GANTRY_TRY(fs_.exists(directory_));
+  if (exists) GANTRY_TRY(fs_.remove_recursively(directory_));
   return fs_.create_directories(directory_);
 }
 
@@ -589,9 +585,8 @@ Result<void> QueueStore::remove_before(std::string_view topic, LogPosition begin
   if (it == topics_.end()) return {};
   for (std::size_t i = 0; i < it->second.by_id.size(); ++i) {
     if (!it->second.by_id[i]) continue;
-    const auto first = it->second.by_id[i]->first();
-    if (!first) return std::unexpected(first.error());
-    if (!*first || (*first)->position + (*first)->size > begin) continue;
+    const auto first = GANTRY_TRY(it->second.by_id[i]->first());
+    if (!first || first->position + first->size > begin) continue;
     GANTRY_TRY(remove_queue(it->second, topic, static_cast<std::int32_t>(i)));
   }
   return {};

@@ -54,15 +54,12 @@ Result<void> QueueView::read_file(QueueOffset from, std::span<char> out) {
   const std::int64_t at = from.v * kEntrySize;
   const std::int64_t start = at - at % content_.file_bytes;
   if (start != file_start_) {
-    auto file = files_->open(content_.directory + "/" + replog::position_file_name(start),
-                             io::OpenMode::kRead);
-    if (!file) return std::unexpected(std::move(file).error());
-    file_ = std::move(*file);
+    file_ = GANTRY_TRY(files_->open(content_.directory + "/" + replog::position_file_name(start),
+                                    io::OpenMode::kRead));
     file_start_ = start;
   }
-  const auto n = file_->read_at(at - start, out);
-  if (!n) return std::unexpected(n.error());
-  if (*n == out.size()) return {};
+  const auto n = GANTRY_TRY(file_->read_at(at - start, out));
+  if (n == out.size()) return {};
   return make_error(ErrorCode::kCorrupt,
                     fmt::format("{} is shorter than {} bytes", file_->path(), content_.file_bytes));
 }
@@ -71,9 +68,7 @@ Result<void> QueueView::read_file(QueueOffset from, std::span<char> out) {
 Result<QueueEntry> QueueView::message_from(QueueOffset offset) {
   QueueEntry entry;
   for (; offset < content_.max; ++offset) {
-    if (const auto read = read_before(offset + 1, {&entry, 1}); !read) {
-      return std::unexpected(read.error());
-    }
+    GANTRY_TRY(read_before(offset + 1, {&entry, 1}));
     if (!entry.blank()) break;
   }
   return entry;

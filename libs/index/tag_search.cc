@@ -23,10 +23,9 @@ struct Walk {
 // Looks at the next older entries and adds the hits to `found`.
 Result<void> step(Walk& walk, const TagSearch& search, std::vector<LogPosition>& found) {
   std::array<QueueEntry, kTagsPerStep> entries;
-  const auto read = walk.queue->read_before(walk.next, entries);
-  if (!read) return std::unexpected(read.error());
-  walk.next = walk.next - static_cast<std::int64_t>(read->size());
-  for (const QueueEntry& entry : *read) {
+  const auto read = GANTRY_TRY(walk.queue->read_before(walk.next, entries));
+  walk.next = walk.next - static_cast<std::int64_t>(read.size());
+  for (const QueueEntry& entry : read) {
     if (entry.blank()) continue;
     walk.reached = std::min(walk.reached, entry.position);
     const bool inside = entry.position >= search.range.begin && entry.position < search.range.end;

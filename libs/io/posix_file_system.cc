@@ -116,18 +116,16 @@ class PosixFile final : public File {
     if (n == static_cast<ssize_t>(out.size())) return static_cast<std::size_t>(n);
     if (n >= 0) {
       // Short: the end of the file, or the rest is not in the page cache.
-      const auto bytes = size();
-      if (!bytes) return std::unexpected(bytes.error());
-      if (offset + n >= *bytes) return static_cast<std::size_t>(n);
+      const auto bytes = GANTRY_TRY(size());
+      if (offset + n >= bytes) return static_cast<std::size_t>(n);
       return std::optional<std::size_t>{};
     }
     if (errno == EAGAIN || errno == EINTR) return std::optional<std::size_t>{};
     if (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINVAL || errno == EPERM) {
       // NFS, FUSE, or a kernel or sandbox without the flag. Only tmpfs is known not to wait.
       if (!is_on(fd_, TMPFS_MAGIC)) return std::optional<std::size_t>{};
-      auto all = read_at(offset, out);
-      if (!all) return std::unexpected(all.error());
-      return *all;
+      auto all = GANTRY_TRY(read_at(offset, out));
+      return all;
     }
     return io_error("read", path_, errno);
   }
@@ -295,10 +293,9 @@ class PosixFileSystem final : public FileSystem {
   }
 
   Result<std::shared_ptr<void>> lock_directory(const std::string& directory) override {
-    auto lock = DirectoryLock::acquire(directory);
-    if (!lock) return std::unexpected(lock.error());
+    auto lock = GANTRY_TRY(DirectoryLock::acquire(directory));
     using Held = std::pair<std::unique_ptr<DirectoryLock>, std::shared_ptr<SpaceReserve>>;
-    return std::make_shared<Held>(std::move(*lock), SpaceReserve::open(directory));
+    return std::make_shared<Held>(std::move(lock), SpaceReserve::open(directory));
   }
 
   void refill_space_reserve(const std::string& directory) override {
@@ -326,29 +323,25 @@ FileSystem& posix_file_system() {
 }
 
 Result<std::string> read_file(FileSystem& fs, const std::string& path, std::size_t bytes_max) {
-  auto file = fs.open(path, OpenMode::kRead);
-  if (!file) return std::unexpected(file.error());
-  const auto size = (*file)->size();
-  if (!size) return std::unexpected(size.error());
-  if (static_cast<std::size_t>(*size) > bytes_max) {
+  auto file = GANTRY_TRY(fs.open(path, OpenMode::kRead));
+  const auto size = GANTRY_TRY(file->size());
+  if (static_cast<std::size_t>(size) > bytes_max) {
     return make_error(ErrorCode::kCorrupt,
-                      fmt::format("{} has {} bytes, more than {}", path, *size, bytes_max));
+                      fmt::format("{} has {} bytes, more than {}", path, size, bytes_max));
   }
-  std::string bytes(static_cast<std::size_t>(*size), '\0');
-  const auto n = (*file)->read_at(0, bytes);
-  if (!n) return std::unexpected(n.error());
-  bytes.resize(*n);
+  std::string bytes(static_cast<std::size_t>(size), '\0');
+  const auto n = GANTRY_TRY(file->read_at(0, bytes));
+  bytes.resize(n);
   return bytes;
 }
 
 namespace {
 
 Result<void> write_whole_file(FileSystem& fs, const std::string& path, std::string_view bytes) {
-  auto file = fs.open(path, OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
-  GANTRY_TRY((*file)->truncate(0));
-  GANTRY_TRY((*file)->write_at(0, bytes));
-  return (*file)->sync();
+  auto file = GANTRY_TRY(fs.open(path, OpenMode::kCreate));
+  GANTRY_TRY(file->truncate(0));
+  GANTRY_TRY(file->write_at(0, bytes));
+  return file->sync();
 }
 
 }  // namespace
@@ -367,9 +360,8 @@ Result<void> write_file_atomically(FileSystem& fs, const std::string& path,
 Result<void> create_directories_durably(FileSystem& fs, const std::string& path) {
   std::vector<std::string> made;
   for (std::string at = path; at != "/" && at != "."; at = parent_directory(at)) {
-    const auto there = fs.exists(at);
-    if (!there) return std::unexpected(there.error());
-    if (*there) break;
+    const auto there = GANTRY_TRY(fs.exists(at));
+    if (there) break;
     made.push_back(at);
   }
   if (made.empty()) return {};

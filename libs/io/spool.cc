@@ -34,14 +34,11 @@ Spool Spool::temporary(FileSystem& fs, std::string path, std::size_t kept_bytes_
 }
 
 Result<Spool> Spool::of_file(std::unique_ptr<File> file, std::int64_t offset) {
-  const auto size = file->size();
-  if (!size) return std::unexpected(size.error());
+  const auto size = GANTRY_TRY(file->size());
   Spool spool(Open(), offset);
   spool.file_ = std::move(file);
-  spool.written_ = std::max<std::int64_t>(*size - offset, 0);
-  const auto checksum = spool.read_all([](std::string_view) {});
-  if (!checksum) return std::unexpected(checksum.error());
-  spool.checksum_ = *checksum;
+  spool.written_ = std::max<std::int64_t>(size - offset, 0);
+  spool.checksum_ = GANTRY_TRY(spool.read_all([](std::string_view) {}));
   return spool;
 }
 
@@ -64,9 +61,7 @@ void Spool::write_out() {
 
 Result<void> Spool::write_kept() {
   if (!file_) {
-    auto opened = open_();
-    if (!opened) return std::unexpected(std::move(opened).error());
-    file_ = *std::move(opened);
+    file_ = GANTRY_TRY(open_());
   }
   return kept_.empty() ? Result<void>() : file_->write_at(offset_ + written_, kept_);
 }
@@ -86,9 +81,8 @@ Result<std::string> Spool::read(std::int64_t offset, std::int64_t bytes_max) con
   const std::int64_t in_file = std::clamp<std::int64_t>(written_ - offset, 0, bytes);
   std::string out(static_cast<std::size_t>(in_file), '\0');
   if (in_file > 0) {
-    const auto got = file_->read_at(offset_ + offset, out);
-    if (!got) return std::unexpected(got.error());
-    if (*got < out.size()) return make_error(ErrorCode::kCorrupt, file_->path() + " is too short");
+    const auto got = GANTRY_TRY(file_->read_at(offset_ + offset, out));
+    if (got < out.size()) return make_error(ErrorCode::kCorrupt, file_->path() + " is too short");
   }
   if (in_file < bytes) {
     out.append(kept_, static_cast<std::size_t>(offset + in_file - written_),
@@ -98,9 +92,8 @@ Result<std::string> Spool::read(std::int64_t offset, std::int64_t bytes_max) con
 }
 
 Result<void> Spool::for_each_piece(const std::function<void(std::string_view)>& take) const {
-  const auto checksum = read_all(take);
-  if (!checksum) return std::unexpected(checksum.error());
-  if (*checksum == checksum_) return {};
+  const auto checksum = GANTRY_TRY(read_all(take));
+  if (checksum == checksum_) return {};
   return make_error(ErrorCode::kCorrupt, file_->path() + " does not hold what was written to it");
 }
 
@@ -108,10 +101,9 @@ Result<void> Spool::for_each_piece(const std::function<void(std::string_view)>& 
 Result<std::uint32_t> Spool::read_all(const std::function<void(std::string_view)>& take) const {
   std::uint32_t checksum = 0;
   for (std::int64_t offset = 0; offset < size(); offset += kPieceBytes) {
-    const auto piece = read(offset, kPieceBytes);
-    if (!piece) return std::unexpected(piece.error());
-    checksum = crc32(*piece, checksum);
-    take(*piece);
+    const auto piece = GANTRY_TRY(read(offset, kPieceBytes));
+    checksum = crc32(piece, checksum);
+    take(piece);
   }
   return checksum;
 }

@@ -30,17 +30,14 @@ std::optional<Slot> parse(std::string_view bytes) {
 }  // namespace
 
 Result<std::unique_ptr<TwoSlotFile>> TwoSlotFile::open(FileSystem& fs, const std::string& path) {
-  const auto existed = fs.exists(path);
-  if (!existed) return std::unexpected(existed.error());
-  auto file = fs.open(path, OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
-  if (!*existed) GANTRY_TRY(fs.sync_directory(parent_directory(path)));
-  std::unique_ptr<TwoSlotFile> result(new TwoSlotFile(std::move(*file)));
+  const auto existed = GANTRY_TRY(fs.exists(path));
+  auto file = GANTRY_TRY(fs.open(path, OpenMode::kCreate));
+  if (!existed) GANTRY_TRY(fs.sync_directory(parent_directory(path)));
+  std::unique_ptr<TwoSlotFile> result(new TwoSlotFile(std::move(file)));
 
   std::string bytes(2 * kSlotBytes, '\0');
-  const auto n = result->file_->read_at(0, bytes);
-  if (!n) return std::unexpected(n.error());
-  bytes.resize(*n);
+  const auto n = GANTRY_TRY(result->file_->read_at(0, bytes));
+  bytes.resize(n);
   for (std::size_t i = 0; i < 2 && bytes.size() > i * kSlotBytes; ++i) {
     auto slot = parse(std::string_view(bytes).substr(i * kSlotBytes, kSlotBytes));
     if (slot && (!result->payload_ || slot->generation > result->generation_)) {

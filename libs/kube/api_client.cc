@@ -120,9 +120,8 @@ ApiResult<void> ApiClient::stream(const ApiRequest& request, milliseconds silenc
   if (!pause(pause_left(), stop)) {
     return std::unexpected(error_of(request, Failure::kStopped, "given up"));
   }
-  const auto answer =
-      attempt_with_fresh_token(request, {.take = &take, .silence_max = silence_max, .stop = stop});
-  if (!answer) return std::unexpected(answer.error());
+  GANTRY_TRY(
+      attempt_with_fresh_token(request, {.take = &take, .silence_max = silence_max, .stop = stop}));
   return {};
 }
 

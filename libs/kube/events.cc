@@ -141,17 +141,15 @@ ApiResult<Events::Posted> Events::post(const ObjectReference& about, const Event
   if (!created.error().is_status(kHttpConflict)) return std::unexpected(created.error());
   // Of an earlier life of this program. What it has counted comes with the answer to a patch, so
   // that no right to read Events is needed.
-  const auto before = patch(name, event_patch(event, std::nullopt, now_ms), stop);
-  if (!before) return std::unexpected(before.error());
-  return count(name, event, *before + 1, now_ms, stop);
+  const auto before = GANTRY_TRY(patch(name, event_patch(event, std::nullopt, now_ms), stop));
+  return count(name, event, before + 1, now_ms, stop);
 }
 
 ApiResult<Events::Posted> Events::count(const std::string& name, const Event& event,
                                         std::int64_t times, std::int64_t now_ms,
                                         const std::stop_token& stop) {
-  const auto counted = patch(name, event_patch(event, times, now_ms), stop);
-  if (!counted) return std::unexpected(counted.error());
-  counts_[name] = *counted;
+  const auto counted = GANTRY_TRY(patch(name, event_patch(event, times, now_ms), stop));
+  counts_[name] = counted;
   return Posted::kCounted;
 }
 
@@ -161,9 +159,8 @@ ApiResult<std::int64_t> Events::patch(const std::string& name, const std::string
                            .path = name,
                            .body = body,
                            .content_type = "application/merge-patch+json"};
-  const auto answer = client_.call(request, stop);
-  if (!answer) return std::unexpected(answer.error());
-  const auto count = parse_event_count(*answer);
+  const auto answer = GANTRY_TRY(client_.call(request, stop));
+  const auto count = parse_event_count(answer);
   if (count) return *count;
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = request.method,

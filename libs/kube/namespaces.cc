@@ -10,9 +10,8 @@ namespace gantry::kube {
 ApiResult<bool> is_ending(ApiClient& client, const std::string& name_space,
                           const std::stop_token& stop) {
   const auto body =
-      client.call({.method = "GET", .path = "/api/v1/namespaces/" + name_space}, stop);
-  if (!body) return std::unexpected(body.error());
-  const nlohmann::json json = parse_json(*body);
+      GANTRY_TRY(client.call({.method = "GET", .path = "/api/v1/namespaces/" + name_space}, stop));
+  const nlohmann::json json = parse_json(body);
   return json.is_object() &&
          json.contains(nlohmann::json::json_pointer("/metadata/deletionTimestamp"));
 }

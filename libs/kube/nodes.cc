@@ -75,8 +75,7 @@ ApiResult<std::vector<Node>> list_nodes(ApiClient& client, const Json& pod_spec,
   const auto take = [&](const Object& node) {
     nodes.push_back(parse_node(parse_json(node.json), pod_spec));
   };
-  const auto listed = Objects(client, {.kind = "Node", .plural = "nodes"}, "").for_each(take, stop);
-  if (!listed) return std::unexpected(listed.error());
+  GANTRY_TRY(Objects(client, {.kind = "Node", .plural = "nodes"}, "").for_each(take, stop));
   return nodes;
 }
 

@@ -89,14 +89,13 @@ ApiResult<void> ObjectCopy::follow(const std::stop_token& stop) {
 }
 
 ApiResult<void> ObjectCopy::list(const std::stop_token& stop) {
-  auto listed = objects_.list(stop);
-  if (!listed) return std::unexpected(std::move(listed).error());
+  auto listed = GANTRY_TRY(objects_.list(stop));
   CopyView view{.complete = true};
-  for (Object& object : listed->objects) {
+  for (Object& object : listed.objects) {
     std::string key = key_of(object);
     view.objects[std::move(key)] = std::make_shared<const Object>(std::move(object));
   }
-  version_ = std::move(listed->version);
+  version_ = std::move(listed.version);
   {
     const std::lock_guard lock(mutex_);
     if (!view_.obstacle.empty()) kLog.info("the cache of {} is up to date again", kind_.plural);

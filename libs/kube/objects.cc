@@ -103,10 +103,9 @@ ApiResult<ObjectList> Objects::select(std::string_view labels, const std::stop_t
 ApiResult<void> Objects::for_each(const std::function<void(const Object&)>& take,
                                   const std::stop_token& stop) {
   for (std::string next;;) {
-    auto got = page({}, kSmallPage, next, stop);
-    if (!got) return std::unexpected(std::move(got).error());
-    std::ranges::for_each(got->objects, take);
-    next = std::move(got->next);
+    auto got = GANTRY_TRY(page({}, kSmallPage, next, stop));
+    std::ranges::for_each(got.objects, take);
+    next = std::move(got.next);
     if (next.empty()) return {};
   }
 }
@@ -116,9 +115,8 @@ ApiResult<Objects::Page> Objects::page(std::string_view labels, int size, const 
   ApiRequest request{.path = path_ + "?limit=" + std::to_string(size)};
   if (!labels.empty()) request.path += "&labelSelector=" + escaped(labels);
   if (!next.empty()) request.path += "&continue=" + escaped(next);
-  const auto body = client_.call(request, stop);
-  if (!body) return std::unexpected(body.error());
-  const Json json = parse_json(*body);
+  const auto body = GANTRY_TRY(client_.call(request, stop));
+  const Json json = parse_json(body);
   Page page{.objects = {},
             .version = text_at(json, "/metadata/resourceVersion"),
             .next = text_at(json, "/metadata/continue")};
@@ -180,18 +178,16 @@ ApiResult<Object> Objects::merge(const std::string& name, const std::string& jso
 }
 
 ApiResult<void> Objects::remove(const std::string& name, const std::stop_token& stop) {
-  const auto answer = client_.call({.method = "DELETE", .path = path_ + "/" + name}, stop);
-  if (!answer) return std::unexpected(answer.error());
+  GANTRY_TRY(client_.call({.method = "DELETE", .path = path_ + "/" + name}, stop));
   return {};
 }
 
 ApiResult<void> Objects::remove_alone(const std::string& name, std::chrono::seconds patience,
                                       const std::stop_token& stop) {
-  const auto answer = client_.call(
-      {.method = "DELETE", .path = path_ + "/" + name + "?propagationPolicy=Orphan"}, stop);
-  if (!answer) return std::unexpected(answer.error());
+  const auto answer = GANTRY_TRY(client_.call(
+      {.method = "DELETE", .path = path_ + "/" + name + "?propagationPolicy=Orphan"}, stop));
   // The object, if it has to be separated from what belongs to it first.
-  const auto left = parse_object(*answer);
+  const auto left = parse_object(answer);
   if (!left) return {};
   return follow_to_end(name, left->version, patience, stop);
 }
@@ -222,9 +218,8 @@ ApiResult<void> Objects::follow_to_end(const std::string& name, const std::strin
 }
 
 ApiResult<Object> Objects::call(const ApiRequest& request, const std::stop_token& stop) {
-  const auto body = client_.call(request, stop);
-  if (!body) return std::unexpected(body.error());
-  auto object = parse_object(*body);
+  const auto body = GANTRY_TRY(client_.call(request, stop));
+  auto object = parse_object(body);
   if (!object) return std::unexpected(malformed(request, object.error().message));
   return *std::move(object);
 }

@@ -120,12 +120,11 @@ ApiResult<Pod> Pods::change_labels(const std::string& name, const std::string& u
 
 ApiResult<void> Pods::remove(const std::string& name, const std::string& uid,
                              const std::stop_token& stop) {
-  const auto done = client_.call({.method = "DELETE",
-                                  .path = path_ + name,
-                                  .body = preconditions(uid).dump(),
-                                  .content_type = "application/json"},
-                                 stop);
-  if (!done) return std::unexpected(done.error());
+  GANTRY_TRY(client_.call({.method = "DELETE",
+                           .path = path_ + name,
+                           .body = preconditions(uid).dump(),
+                           .content_type = "application/json"},
+                          stop));
   return {};
 }
 
@@ -135,19 +134,17 @@ ApiResult<void> Pods::evict(const std::string& name, const std::string& uid,
                   {"kind", "Eviction"},
                   {"metadata", {{"name", name}}},
                   {"deleteOptions", preconditions(uid)}};
-  const auto done = client_.call({.method = "POST",
-                                  .path = path_ + name + "/eviction",
-                                  .body = body.dump(),
-                                  .content_type = "application/json"},
-                                 stop);
-  if (!done) return std::unexpected(done.error());
+  GANTRY_TRY(client_.call({.method = "POST",
+                           .path = path_ + name + "/eviction",
+                           .body = body.dump(),
+                           .content_type = "application/json"},
+                          stop));
   return {};
 }
 
 ApiResult<Pod> Pods::call(const ApiRequest& request, const std::stop_token& stop) {
-  const auto body = client_.call(request, stop);
-  if (!body) return std::unexpected(body.error());
-  auto pod = parse_pod(*body);
+  const auto body = GANTRY_TRY(client_.call(request, stop));
+  auto pod = parse_pod(body);
   if (pod) return *std::move(pod);
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = request.method,

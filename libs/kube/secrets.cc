@@ -26,10 +26,9 @@ nlohmann::json encoded(const std::map<std::string, std::string>& values) {
 ApiResult<Secret> read_secret(ApiClient& client, const std::string& name_space,
                               const std::string& name) {
   const ObjectKind kind{.kind = "Secret", .plural = "secrets"};
-  const auto object = Objects(client, kind, name_space).get(name);
-  if (!object) return std::unexpected(object.error());
-  Secret secret{.name_space = name_space, .name = name, .version = object->version};
-  const nlohmann::json data = parse_json(object->json).value("data", nlohmann::json::object());
+  const auto object = GANTRY_TRY(Objects(client, kind, name_space).get(name));
+  Secret secret{.name_space = name_space, .name = name, .version = object.version};
+  const nlohmann::json data = parse_json(object.json).value("data", nlohmann::json::object());
   for (const auto& item : data.items()) {
     const auto value = decoded(item.value());
     if (!value) {
@@ -47,9 +46,8 @@ ApiResult<Secret> read_secret(ApiClient& client, const std::string& name_space,
 ApiResult<void> update_secret(ApiClient& client, const Secret& secret) {
   const nlohmann::json patch{{"metadata", {{"resourceVersion", secret.version}}},
                              {"data", encoded(secret.values)}};
-  const auto updated = Objects(client, {.kind = "Secret", .plural = "secrets"}, secret.name_space)
-                           .merge(secret.name, patch.dump());
-  if (!updated) return std::unexpected(updated.error());
+  GANTRY_TRY(Objects(client, {.kind = "Secret", .plural = "secrets"}, secret.name_space)
+                 .merge(secret.name, patch.dump()));
   return {};
 }
 

@@ -39,9 +39,8 @@ std::vector<Json> objects_at(const Json& json, const char* path) {
 template <class T>
 ApiResult<T> get(ApiClient& client, std::string path, Result<T> (*parse)(std::string_view),
                  const std::stop_token& stop) {
-  const auto body = client.call({.method = "GET", .path = path}, stop);
-  if (!body) return std::unexpected(body.error());
-  auto parsed = parse(*body);
+  const auto body = GANTRY_TRY(client.call({.method = "GET", .path = path}, stop));
+  auto parsed = parse(body);
   if (parsed) return *std::move(parsed);
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = "GET",

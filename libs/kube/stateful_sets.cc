@@ -58,9 +58,8 @@ StatefulSets::StatefulSets(ApiClient& client, std::string name_space)
 
 ApiResult<StatefulSet> StatefulSets::get(const std::string& name, const std::stop_token& stop) {
   const ApiRequest request{.method = "GET", .path = path_ + name};
-  const auto body = client_.call(request, stop);
-  if (!body) return std::unexpected(body.error());
-  auto set = parse_stateful_set(*body);
+  const auto body = GANTRY_TRY(client_.call(request, stop));
+  auto set = parse_stateful_set(body);
   if (set) return *std::move(set);
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = request.method,

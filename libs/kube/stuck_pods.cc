@@ -90,12 +90,11 @@ StuckPods choose_stuck_pods(const Json& stateful_set, const std::vector<Json>& p
 ApiResult<StuckPods> replace_stuck_pods(ApiClient& client, const std::string& name_space,
                                         const std::string& release, const std::stop_token& stop) {
   const ObjectKind kind{.plural = "pods"};
-  const auto listed =
+  const auto listed = GANTRY_TRY(
       Objects(client, kind, name_space)
-          .select("app.kubernetes.io/name=gantry,app.kubernetes.io/instance=" + release, stop);
-  if (!listed) return std::unexpected(listed.error());
+          .select("app.kubernetes.io/name=gantry,app.kubernetes.io/instance=" + release, stop));
   std::map<std::string, std::vector<Json>> by_set;
-  for (const Object& object : listed->objects) {
+  for (const Object& object : listed.objects) {
     const Json pod = parse_json(object.json);
     if (text_at(pod, "/metadata/ownerReferences/0/kind") == "StatefulSet")
       by_set[text_at(pod, "/metadata/ownerReferences/0/name")].push_back(pod);
@@ -119,7 +118,7 @@ ApiResult<StuckPods> replace_stuck_pods(ApiClient& client, const std::string& na
       // It may have started since it was listed.
       const Json options{
           {"preconditions",
-           {{"resourceVersion", std::ranges::find(listed->objects, pod, &Object::name)->version}}}};
+           {{"resourceVersion", std::ranges::find(listed.objects, pod, &Object::name)->version}}}};
       const auto deleted = client.call({"DELETE", fmt::format("{}/{}", kind.path(name_space), pod),
                                         options.dump(), "application/json"},
                                        stop);

@@ -17,9 +17,8 @@ constexpr const char* kVolumesPath = "/api/v1/persistentvolumes/";
 // The answer to a GET, if it is an object of this kind.
 ApiResult<Json> get_of_kind(ApiClient& client, const std::string& path, const std::string& kind,
                             const std::stop_token& stop) {
-  const auto body = client.call({.path = path}, stop);
-  if (!body) return std::unexpected(body.error());
-  Json json = parse_json(*body);
+  const auto body = GANTRY_TRY(client.call({.path = path}, stop));
+  Json json = parse_json(body);
   if (text_at(json, "/kind") == kind) return json;
   return std::unexpected(ApiError{.failure = Failure::kMalformed,
                                   .method = "GET",
@@ -50,48 +49,45 @@ Volumes::Volumes(ApiClient& client, const std::string& name_space)
       claims_path_("/api/v1/namespaces/" + name_space + "/persistentvolumeclaims/") {}
 
 ApiResult<Claim> Volumes::claim(const std::string& name, const std::stop_token& stop) {
-  const auto json = get_of_kind(client_, claims_path_ + name, "PersistentVolumeClaim", stop);
-  if (!json) return std::unexpected(json.error());
-  const std::string volume = text_at(*json, "/spec/volumeName");
+  const auto json =
+      GANTRY_TRY(get_of_kind(client_, claims_path_ + name, "PersistentVolumeClaim", stop));
+  const std::string volume = text_at(json, "/spec/volumeName");
   return Claim{.name = name,
-               .uid = text_at(*json, "/metadata/uid"),
+               .uid = text_at(json, "/metadata/uid"),
                .volume = is_object_name(volume) ? volume : std::string(),
-               .deleting = !text_at(*json, "/metadata/deletionTimestamp").empty()};
+               .deleting = !text_at(json, "/metadata/deletionTimestamp").empty()};
 }
 
 ApiResult<Volume> Volumes::volume(const std::string& name, const std::stop_token& stop) {
-  const auto json = get_of_kind(client_, kVolumesPath + name, "PersistentVolume", stop);
-  if (!json) return std::unexpected(json.error());
-  return Volume{.name = name, .uid = text_at(*json, "/metadata/uid"), .node = only_node(*json)};
+  const auto json = GANTRY_TRY(get_of_kind(client_, kVolumesPath + name, "PersistentVolume", stop));
+  return Volume{.name = name, .uid = text_at(json, "/metadata/uid"), .node = only_node(json)};
 }
 
 ApiResult<bool> Volumes::exists(const VolumeNode& node, const std::stop_token& stop) {
   const std::string selector = node.is_host_name ? "labelSelector=kubernetes.io%2Fhostname%3D"
                                                  : "fieldSelector=metadata.name%3D";
-  const auto json = get_of_kind(client_, "/api/v1/nodes?" + selector + node.name, "NodeList", stop);
-  if (!json) return std::unexpected(json.error());
-  return !array_at(*json, "/items").empty();
+  const auto json =
+      GANTRY_TRY(get_of_kind(client_, "/api/v1/nodes?" + selector + node.name, "NodeList", stop));
+  return !array_at(json, "/items").empty();
 }
 
 ApiResult<void> Volumes::retain(const Volume& volume, const std::stop_token& stop) {
   const Json patch{{"metadata", {{"uid", volume.uid}}},
                    {"spec", {{"persistentVolumeReclaimPolicy", "Retain"}}}};
-  const auto done = client_.call({.method = "PATCH",
-                                  .path = kVolumesPath + volume.name,
-                                  .body = patch.dump(),
-                                  .content_type = "application/merge-patch+json"},
-                                 stop);
-  if (!done) return std::unexpected(done.error());
+  GANTRY_TRY(client_.call({.method = "PATCH",
+                           .path = kVolumesPath + volume.name,
+                           .body = patch.dump(),
+                           .content_type = "application/merge-patch+json"},
+                          stop));
   return {};
 }
 
 ApiResult<void> Volumes::remove(const Claim& claim, const std::stop_token& stop) {
-  const auto done = client_.call({.method = "DELETE",
-                                  .path = claims_path_ + claim.name,
-                                  .body = Json{{"preconditions", {{"uid", claim.uid}}}}.dump(),
-                                  .content_type = "application/json"},
-                                 stop);
-  if (!done) return std::unexpected(done.error());
+  GANTRY_TRY(client_.call({.method = "DELETE",
+                           .path = claims_path_ + claim.name,
+                           .body = Json{{"preconditions", {{"uid", claim.uid}}}}.dump(),
+                           .content_type = "application/json"},
+                          stop));
   return {};
 }
 

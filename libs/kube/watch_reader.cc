@@ -34,10 +34,9 @@ Result<WatchEvent> parse_event(std::string_view line) {
   }
   const bool put = type == "ADDED" || type == "MODIFIED";
   if (!put && type != "DELETED") return no_event("type \"" + type + "\"");
-  auto object = to_object(*about);
-  if (!object) return std::unexpected(std::move(object).error());
+  auto object = GANTRY_TRY(to_object(*about));
   return WatchEvent{.type = put ? WatchEvent::Type::kPut : WatchEvent::Type::kDeleted,
-                    .object = *std::move(object)};
+                    .object = std::move(object)};
 }
 
 }  // namespace
@@ -52,9 +51,7 @@ Result<std::vector<WatchEvent>> WatchReader::take(std::string_view piece) {
     piece.remove_prefix(end + 1);
     const std::string line = std::exchange(line_, {});
     if (line.empty()) continue;
-    auto event = parse_event(line);
-    if (!event) return std::unexpected(std::move(event).error());
-    events.push_back(*std::move(event));
+    events.push_back(GANTRY_TRY(parse_event(line)));
   }
 }
 

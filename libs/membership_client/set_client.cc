@@ -37,30 +37,26 @@ std::string why_refused(const http::Response& answer) {
 Result<std::string> SetClient::ask(const std::string& method, const std::string& path,
                                    const std::string& body,
                                    std::chrono::milliseconds timeout) const {
-  const auto answer = http::send(
-      {.method = method, .host_port = host_port_, .path = path, .body = body, .timeout = timeout});
-  if (!answer) return std::unexpected(answer.error());
-  if (answer->status == 200) return answer->body;
-  return make_error(code_of(answer->status), why_refused(*answer));
+  const auto answer = GANTRY_TRY(http::send(
+      {.method = method, .host_port = host_port_, .path = path, .body = body, .timeout = timeout}));
+  if (answer.status == 200) return answer.body;
+  return make_error(code_of(answer.status), why_refused(answer));
 }
 
 Result<void> SetClient::change(const std::string& method, const std::string& path,
                                const std::string& body) const {
-  const auto answer = ask(method, path, body);
-  if (!answer) return std::unexpected(answer.error());
+  GANTRY_TRY(ask(method, path, body));
   return {};
 }
 
 Result<SetState> SetClient::state(std::chrono::milliseconds timeout) const {
-  const auto answer = ask("GET", "/v1/members?leader", {}, timeout);
-  if (!answer) return std::unexpected(answer.error());
-  return parse_set(*answer);
+  const auto answer = GANTRY_TRY(ask("GET", "/v1/members?leader", {}, timeout));
+  return parse_set(answer);
 }
 
 Result<SetState> SetClient::own_state(std::chrono::milliseconds timeout) const {
-  const auto answer = ask("GET", "/v1/members", {}, timeout);
-  if (!answer) return std::unexpected(answer.error());
-  return parse_set(*answer);
+  const auto answer = GANTRY_TRY(ask("GET", "/v1/members", {}, timeout));
+  return parse_set(answer);
 }
 
 Result<void> SetClient::join(const std::string& uuid, const std::string& address) const {

@@ -45,9 +45,8 @@ Result<std::uint16_t> FrameEndpoint::listen(const std::string& address, std::uin
 
 Result<void> FrameEndpoint::connect(const std::string& address) {
   if (impl_->links.contains(address)) return {};
-  auto target = parse_host_port(address);
-  if (!target) return std::unexpected(target.error());
-  auto link = std::make_shared<FrameLink>(*impl_->set, address, std::move(*target));
+  auto target = GANTRY_TRY(parse_host_port(address));
+  auto link = std::make_shared<FrameLink>(*impl_->set, address, std::move(target));
   impl_->links[address] = link;
   link->dial();
   return {};

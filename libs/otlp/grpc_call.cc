@@ -207,9 +207,8 @@ Result<void> call_grpc(const Endpoint& endpoint, std::string_view path, const He
                     {"te", "trailers"}};
   fields.insert(fields.end(), headers.begin(), headers.end());
   Call call{.unsent = body};
-  const auto session = begin_session(call, std::move(fields));
-  if (!session) return std::unexpected(session.error());
-  GANTRY_TRY(exchange_frames(**link, **session, call, timeout));
+  const auto session = GANTRY_TRY(begin_session(call, std::move(fields)));
+  GANTRY_TRY(exchange_frames(**link, *session, call, timeout));
   if (call.grpc_status == "0") return {};
   return failure(
       call.grpc_status.empty()

@@ -37,9 +37,8 @@ Result<void> add_proxy_source(const std::string& named, std::string_view default
                               ExternalSettings& out) {
   const std::string path = named.empty() ? proxy_conf_path(default_name) : named;
   if (std::error_code error; named.empty() && !std::filesystem::exists(path, error)) return {};
-  const auto settings = read(path);
-  if (!settings) return std::unexpected(settings.error());
-  out.insert(out.end(), settings->begin(), settings->end());
+  const auto settings = GANTRY_TRY(read(path));
+  out.insert(out.end(), settings.begin(), settings.end());
   return {};
 }
 
@@ -117,9 +116,7 @@ Result<TranslatedArguments> translate_rocketmq_flags(RocketmqScript script,
       out.arguments.push_back(std::move(word));
     }
   }
-  auto external = read_java_properties(properties);
-  if (!external) return std::unexpected(external.error());
-  out.external = *std::move(external);
+  out.external = GANTRY_TRY(read_java_properties(properties));
   if (is_broker) GANTRY_TRY(add_proxy_files(proxy_files, out));
   return out;
 }

@@ -98,10 +98,9 @@ Result<ExternalSettings> read_java_properties(const std::vector<std::string>& ar
 }
 
 Result<ExternalSettings> read_proxy_file(const std::string& path) {
-  const auto text = read_decoded(path);
-  if (!text) return std::unexpected(text.error());
+  const auto text = GANTRY_TRY(read_decoded(path));
   try {
-    const auto object = nlohmann::json::parse(*text, nullptr, true, /*ignore_comments=*/true);
+    const auto object = nlohmann::json::parse(text, nullptr, true, /*ignore_comments=*/true);
     if (!object.is_object()) {
       return make_error(ErrorCode::kInvalidArgument, path + ": expected a JSON object");
     }
@@ -118,10 +117,9 @@ Result<ExternalSettings> read_proxy_file(const std::string& path) {
 }
 
 Result<ExternalSettings> read_properties_file(const std::string& path) {
-  const auto entries = config::load_entries(path);
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(config::load_entries(path));
   ExternalSettings all;
-  for (const config::Entry& entry : *entries) {
+  for (const config::Entry& entry : entries) {
     all.push_back({fmt::format("{}:{}", path, entry.line), entry.key, without_blanks(entry.value)});
   }
   return all;

@@ -39,9 +39,8 @@ Result<ClusterInfo> ClusterInfo::from_json(std::string_view body) {
 std::string BrokerMemberGroup::to_json() const { return encode_body(BrokerMemberGroupWire{*this}); }
 
 Result<BrokerMemberGroup> BrokerMemberGroup::from_json(std::string_view body) {
-  auto wire = decode_body<BrokerMemberGroupWire>("BrokerMemberGroup", body);
-  if (!wire) return std::unexpected(std::move(wire).error());
-  return std::move(wire->group);
+  auto wire = GANTRY_TRY(decode_body<BrokerMemberGroupWire>("BrokerMemberGroup", body));
+  return std::move(wire.group);
 }
 
 }  // namespace gantry::protocol

@@ -56,14 +56,13 @@ std::string HeartbeatData::to_json() const {
 }
 
 Result<HeartbeatData> HeartbeatData::from_json(std::string_view body) {
-  Result<HeartbeatWire> wire = decode_body<HeartbeatWire>("HeartbeatData", body);
-  if (!wire) return std::unexpected(std::move(wire).error());
-  HeartbeatData data{.client_id = std::move(wire->client_id),
+  auto wire = GANTRY_TRY(decode_body<HeartbeatWire>("HeartbeatData", body));
+  HeartbeatData data{.client_id = std::move(wire.client_id),
                      .producer_groups = {},
-                     .consumers = std::move(wire->consumers),
-                     .heartbeat_fingerprint = wire->heartbeat_fingerprint,
-                     .without_sub = wire->without_sub};
-  for (ProducerData& producer : wire->producers) {
+                     .consumers = std::move(wire.consumers),
+                     .heartbeat_fingerprint = wire.heartbeat_fingerprint,
+                     .without_sub = wire.without_sub};
+  for (ProducerData& producer : wire.producers) {
     data.producer_groups.push_back(std::move(producer.group_name));
   }
   return data;

@@ -40,10 +40,9 @@ Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, boo
     GANTRY_TRY(check_capacity_to_decode(body, 0, room_bytes));
     return decode_body<RegisterBrokerBody>("RegisterBrokerBody", body);
   }
-  const Result<std::string> packed =
-      zlib_inflate(body, std::min(kRegisterBodyBytesMax, room_bytes / kCopiesOfText));
-  if (!packed) return std::unexpected(packed.error());
-  return unpack_register_broker(*packed, version, room_bytes);
+  const auto packed =
+      GANTRY_TRY(zlib_inflate(body, std::min(kRegisterBodyBytesMax, room_bytes / kCopiesOfText)));
+  return unpack_register_broker(packed, version, room_bytes);
 }
 
 Result<void> check_capacity_to_decode(std::string_view text, std::size_t packed_topics,
@@ -61,12 +60,11 @@ Result<void> check_capacity_to_decode(std::string_view text, std::size_t packed_
 
 Result<Command> make_register_broker_request(RegisterBrokerHeader header,
                                              const RegisterBrokerBody& body, bool compressed) {
-  Result<std::string> bytes = body.encode(compressed, kVersion);
-  if (!bytes) return std::unexpected(std::move(bytes).error());
+  auto bytes = GANTRY_TRY(body.encode(compressed, kVersion));
   header.compressed = compressed;
-  header.body_crc32 = crc32_masked(*bytes);
+  header.body_crc32 = crc32_masked(bytes);
   Command command = make_request(RequestCode::kRegisterBroker, header);
-  command.body = std::move(*bytes);
+  command.body = std::move(bytes);
   return command;
 }
 
@@ -93,9 +91,8 @@ Result<RegisterBrokerResponse> RegisterBrokerResponse::from(const Command& respo
   if (const auto addr = response.find(kHaServerAddr)) out.ha_server_addr = std::string(*addr);
   if (const auto addr = response.find(kMasterAddr)) out.master_addr = std::string(*addr);
   if (response.body.empty()) return out;
-  Result<KVTable> table = KVTable::from_json(response.body);
-  if (!table) return std::unexpected(std::move(table).error());
-  if (!table->table.empty()) out.order_topic_conf = std::move(*table);
+  auto table = GANTRY_TRY(KVTable::from_json(response.body));
+  if (!table.table.empty()) out.order_topic_conf = std::move(table);
   return out;
 }
 

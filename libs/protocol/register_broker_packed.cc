@@ -101,10 +101,9 @@ Result<void> unpack_topics(PackedReader& in, std::size_t count, TopicConfigTable
   for (std::size_t i = 0; i < count; ++i) {
     std::string_view line;
     if (!in.take_text(line)) return broken_body("topic line cut off");
-    Result<TopicConfig> config = parse_topic_line(line);
-    if (!config) return std::unexpected(std::move(config).error());
-    std::string name = config->topic_name;
-    table.topics.insert_or_assign(std::move(name), std::move(*config));
+    auto config = GANTRY_TRY(parse_topic_line(line));
+    std::string name = config.topic_name;
+    table.topics.insert_or_assign(std::move(name), std::move(config));
   }
   return {};
 }
@@ -116,10 +115,9 @@ Result<void> unpack_mappings(PackedReader& in, TopicConfigTable& table) {
   for (std::size_t i = 0; i < count; ++i) {
     std::string_view text;
     if (!in.take_text(text)) return broken_body("mapping cut off");
-    Result<TopicQueueMappingInfo> info = TopicQueueMappingInfo::from_json(text);
-    if (!info) return std::unexpected(std::move(info).error());
-    std::string topic = info->topic;
-    table.mapping_infos.insert_or_assign(std::move(topic), std::move(*info));
+    auto info = GANTRY_TRY(TopicQueueMappingInfo::from_json(text));
+    std::string topic = info.topic;
+    table.mapping_infos.insert_or_assign(std::move(topic), std::move(info));
   }
   return {};
 }
@@ -152,17 +150,13 @@ Result<RegisterBrokerBody> unpack_register_broker(std::string_view packed, std::
   PackedReader in(packed);
   std::string_view text;
   if (!in.take_text(text)) return broken_body("DataVersion cut off");
-  const auto topics = unpack_topic_count(in);
-  if (!topics) return std::unexpected(topics.error());
-  GANTRY_TRY(check_capacity_to_decode(packed, *topics, room_bytes));
-  Result<DataVersion> data_version = DataVersion::from_json(text);
-  if (!data_version) return std::unexpected(std::move(data_version).error());
-  body.topic_configs.data_version = *data_version;
-  GANTRY_TRY(unpack_topics(in, *topics, body.topic_configs));
+  const auto topics = GANTRY_TRY(unpack_topic_count(in));
+  GANTRY_TRY(check_capacity_to_decode(packed, topics, room_bytes));
+  body.topic_configs.data_version = GANTRY_TRY(DataVersion::from_json(text));
+  GANTRY_TRY(unpack_topics(in, topics, body.topic_configs));
   if (!in.take_text(text)) return broken_body("filterServerList cut off");
-  auto servers = decode_body<std::vector<std::string>>("filterServerList", text);
-  if (!servers) return std::unexpected(std::move(servers).error());
-  body.filter_server_list = std::move(*servers);
+  body.filter_server_list =
+      GANTRY_TRY(decode_body<std::vector<std::string>>("filterServerList", text));
   if (version >= kVersionWithQueueMapping) GANTRY_TRY(unpack_mappings(in, body.topic_configs));
   return body;  // sections that later releases may append are none of ours
 }

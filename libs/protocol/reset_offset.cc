@@ -67,10 +67,9 @@ Result<ResetOffsetBody> ResetOffsetBody::from_json(std::string_view body) {
   if (!document || !is_list_form(*document)) {
     return decode_body<ResetOffsetBody>("ResetOffsetBody", body);
   }
-  auto wire = decode_body<ResetOffsetListWire>("ResetOffsetBody", body);
-  if (!wire) return std::unexpected(std::move(wire).error());
+  auto wire = GANTRY_TRY(decode_body<ResetOffsetListWire>("ResetOffsetBody", body));
   ResetOffsetBody out;
-  for (QueueOffsetWire& entry : wire->offset_table) {
+  for (QueueOffsetWire& entry : wire.offset_table) {
     out.offset_table.insert_or_assign(std::move(entry.queue), entry.offset);
   }
   return out;

@@ -75,9 +75,7 @@ Result<void> decode_site_line(std::string_view line, Membership& membership) {
   if (key == "era=") return decode_era(value, membership.eras.emplace_back());
   if (key == "handover=") return decode_era(value, membership.handover.era);
   if (key != "successor=" || !membership.handover) return {};
-  auto member = decode_member(value);
-  if (!member) return std::unexpected(member.error());
-  membership.handover.members.push_back(*std::move(member));
+  membership.handover.members.push_back(GANTRY_TRY(decode_member(value)));
   return {};
 }
 
@@ -168,19 +166,16 @@ Result<Membership> Membership::decode(std::string_view body) {
     const std::string_view line = body.substr(0, body.find('\n'));
     body.remove_prefix(std::min(body.size(), line.size() + 1));
     if (line.starts_with(kRecoveryPrefix)) {
-      auto recovery = decode_recovery(line.substr(kRecoveryPrefix.size()));
-      if (!recovery) return std::unexpected(recovery.error());
-      result.recoveries.push_back(std::move(*recovery));
+      result.recoveries.push_back(GANTRY_TRY(decode_recovery(line.substr(kRecoveryPrefix.size()))));
       continue;
     }
     GANTRY_TRY(decode_site_line(line, result));
     if (!line.starts_with(kPrefix)) continue;  // written by a newer Gantry
-    auto member = decode_member(line.substr(kPrefix.size()));
-    if (!member) return std::unexpected(member.error());
-    if (result.find(member->id) != nullptr) {
-      return make_error(ErrorCode::kCorrupt, "membership: member " + member->id + " twice");
+    auto member = GANTRY_TRY(decode_member(line.substr(kPrefix.size())));
+    if (result.find(member.id) != nullptr) {
+      return make_error(ErrorCode::kCorrupt, "membership: member " + member.id + " twice");
     }
-    result.members.push_back(std::move(*member));
+    result.members.push_back(std::move(member));
   }
   if (result.voter_count() == 0) {
     return make_error(ErrorCode::kCorrupt, "membership: no voter");

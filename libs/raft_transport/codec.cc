@@ -216,19 +216,15 @@ Result<raft::Membership> get_membership(const char* message, const std::string& 
 }
 
 Result<Body> get(const proto::VoteRequest& in) {
-  const auto log = get("VoteRequest.log", in.log());
-  if (!log) return std::unexpected(log.error());
-  const auto committed = get("VoteRequest.committed", in.committed());
-  if (!committed) return std::unexpected(committed.error());
-  return raft::VoteRequest{in.pre(), in.transfer(), *log, *committed};
+  const auto log = GANTRY_TRY(get("VoteRequest.log", in.log()));
+  const auto committed = GANTRY_TRY(get("VoteRequest.committed", in.committed()));
+  return raft::VoteRequest{in.pre(), in.transfer(), log, committed};
 }
 
 Result<Body> get(const proto::VoteAnswer& in) {
-  const auto log = get("VoteAnswer.log", in.log());
-  if (!log) return std::unexpected(log.error());
-  const auto committed = get("VoteAnswer.committed", in.committed());
-  if (!committed) return std::unexpected(committed.error());
-  return raft::VoteAnswer{in.pre(), in.granted(), in.recovering(), *log, *committed};
+  const auto log = GANTRY_TRY(get("VoteAnswer.log", in.log()));
+  const auto committed = GANTRY_TRY(get("VoteAnswer.committed", in.committed()));
+  return raft::VoteAnswer{in.pre(), in.granted(), in.recovering(), log, committed};
 }
 
 // A blank is 8 bytes here and as many as are left of its file in the log, so the body may be
@@ -242,24 +238,22 @@ Result<Body> get(const proto::Append& in, std::size_t body_bytes) {
   if (body_bytes > range || (body_bytes == 0) != (range == 0)) {
     return bad(fmt::format("Append of [{}, {}) with {} bytes", in.from(), in.to(), body_bytes));
   }
-  auto epochs = get(kName, in.epochs(), in.from(), in.to() - 1);
-  if (!epochs) return std::unexpected(epochs.error());
+  auto epochs = GANTRY_TRY(get(kName, in.epochs(), in.from(), in.to() - 1));
   raft::Append append;
   append.from = LogPosition(in.from());
   append.to = LogPosition(in.to());
   append.term_before = Term(in.term_before());
   append.commit = LogPosition(in.commit());
   append.leader_end = LogPosition(in.leader_end());
-  append.epochs = std::move(*epochs);
+  append.epochs = std::move(epochs);
   if (in.has_membership_ahead()) {
     const proto::MembershipAhead& ahead = in.membership_ahead();
     GANTRY_TRY(check_falling(kName, {{"membership_ahead.end", ahead.end()},
                                      {"membership_ahead.start", ahead.start()},
                                      {"to", in.to()}}));
-    auto membership = get_membership(kName, ahead.membership());
-    if (!membership) return std::unexpected(membership.error());
+    auto membership = GANTRY_TRY(get_membership(kName, ahead.membership()));
     append.memberships.push_back(
-        {LogPosition(ahead.start()), LogPosition(ahead.end()), std::move(*membership)});
+        {LogPosition(ahead.start()), LogPosition(ahead.end()), std::move(membership)});
   }
   return append;
 }
@@ -276,10 +270,9 @@ Result<Body> get(const proto::AppendRefusal& in) {
   constexpr const char* kName = "AppendRefusal";
   GANTRY_TRY(check(kName, {{"from", in.from()}}));
   GANTRY_TRY(check_falling(kName, {{"end", in.end()}, {"commit", in.commit()}}));
-  auto epochs = get(kName, in.epochs(), 0, in.end());
-  if (!epochs) return std::unexpected(epochs.error());
+  auto epochs = GANTRY_TRY(get(kName, in.epochs(), 0, in.end()));
   return raft::AppendRefusal{LogPosition(in.from()), LogPosition(in.end()),
-                             LogPosition(in.commit()), std::move(*epochs), in.recovering()};
+                             LogPosition(in.commit()), std::move(epochs), in.recovering()};
 }
 
 // What Protobuf can take is the limit of a state.
@@ -294,23 +287,20 @@ Result<raft::SnapshotId> get(const char* message, const proto::SnapshotId& in) {
 
 Result<Body> get(const proto::SnapshotPiece& in, std::size_t body_bytes) {
   constexpr const char* kName = "SnapshotPiece";
-  const auto snapshot = get(kName, in.snapshot());
-  if (!snapshot) return std::unexpected(snapshot.error());
-  GANTRY_TRY(check_falling(kName, {{"snapshot.size", snapshot->size}, {"offset", in.offset()}}));
-  if (body_bytes == 0 || std::cmp_greater(body_bytes, snapshot->size - in.offset())) {
+  const auto snapshot = GANTRY_TRY(get(kName, in.snapshot()));
+  GANTRY_TRY(check_falling(kName, {{"snapshot.size", snapshot.size}, {"offset", in.offset()}}));
+  if (body_bytes == 0 || std::cmp_greater(body_bytes, snapshot.size - in.offset())) {
     return bad(fmt::format("SnapshotPiece of {} bytes at {} of {}", body_bytes, in.offset(),
-                           snapshot->size));
+                           snapshot.size));
   }
-  return raft::SnapshotPiece{*snapshot, in.offset()};
+  return raft::SnapshotPiece{snapshot, in.offset()};
 }
 
 Result<Body> get(const proto::SnapshotAnswer& in) {
   constexpr const char* kName = "SnapshotAnswer";
-  const auto snapshot = get(kName, in.snapshot());
-  if (!snapshot) return std::unexpected(snapshot.error());
-  GANTRY_TRY(
-      check_falling(kName, {{"snapshot.size", snapshot->size}, {"received", in.received()}}));
-  return raft::SnapshotAnswer{*snapshot, in.received(), in.to_offer()};
+  const auto snapshot = GANTRY_TRY(get(kName, in.snapshot()));
+  GANTRY_TRY(check_falling(kName, {{"snapshot.size", snapshot.size}, {"received", in.received()}}));
+  return raft::SnapshotAnswer{snapshot, in.received(), in.to_offer()};
 }
 
 Result<Body> get(const proto::InstallSnapshot& in, std::size_t body_bytes) {
@@ -320,27 +310,24 @@ Result<Body> get(const proto::InstallSnapshot& in, std::size_t body_bytes) {
       {{"leader_end", in.leader_end()}, {"position", in.position()}, {"begin", in.begin()}}));
   GANTRY_TRY(check_falling(kName, {{"membership_end", in.membership_end()},
                                    {"membership_start", in.membership_start()}}));
-  auto epochs = get(kName, in.epochs(), 0, in.begin());
-  if (!epochs) return std::unexpected(epochs.error());
-  auto membership = get_membership(kName, in.membership());
-  if (!membership) return std::unexpected(membership.error());
+  auto epochs = GANTRY_TRY(get(kName, in.epochs(), 0, in.begin()));
+  auto membership = GANTRY_TRY(get_membership(kName, in.membership()));
   raft::InstallSnapshot install;
   install.begin = LogPosition(in.begin());
   install.position = LogPosition(in.position());
   install.leader_end = LogPosition(in.leader_end());
-  install.epochs = std::move(*epochs);
+  install.epochs = std::move(epochs);
   install.membership = {LogPosition(in.membership_start()), LogPosition(in.membership_end()),
-                        std::move(*membership)};
+                        std::move(membership)};
   if (!in.has_pieces()) return install;
-  const auto pieces = get(kName, in.pieces());
-  if (!pieces) return std::unexpected(pieces.error());
-  if (pieces->position != install.position) {
+  const auto pieces = GANTRY_TRY(get(kName, in.pieces()));
+  if (pieces.position != install.position) {
     return bad(fmt::format("InstallSnapshot.pieces is of {}, expected position {}",
-                           pieces->position.v, in.position()));
+                           pieces.position.v, in.position()));
   }
   if (body_bytes > 0)
     return bad(fmt::format("InstallSnapshot of pieces with {} bytes", body_bytes));
-  install.pieces = *pieces;
+  install.pieces = pieces;
   return install;
 }
 
@@ -384,16 +371,15 @@ Result<Decoded> get(const proto::Message& in, std::size_t body_bytes) {
     }
   }
   GANTRY_TRY(check("message", {{"term", in.term()}}));
-  auto body = get_body(in, body_bytes);
-  if (!body) return std::unexpected(body.error());
-  const bool takes_body = std::holds_alternative<raft::Append>(*body) ||
-                          std::holds_alternative<raft::InstallSnapshot>(*body) ||
-                          std::holds_alternative<raft::SnapshotPiece>(*body);
+  auto body = GANTRY_TRY(get_body(in, body_bytes));
+  const bool takes_body = std::holds_alternative<raft::Append>(body) ||
+                          std::holds_alternative<raft::InstallSnapshot>(body) ||
+                          std::holds_alternative<raft::SnapshotPiece>(body);
   if (body_bytes > 0 && !takes_body) {
     return bad(fmt::format("{} bytes beside a message that has none", body_bytes));
   }
-  return raft::Message{in.from(),           in.to(),         Term(in.term()), in.start(),
-                       in.receiver_start(), std::move(*body)};
+  return raft::Message{in.from(),           in.to(),        Term(in.term()), in.start(),
+                       in.receiver_start(), std::move(body)};
 }
 
 Result<Decoded> get(const proto::Repair& in, std::size_t body_bytes) {
@@ -449,9 +435,7 @@ Result<Decoded> get(const proto::Hello& in) {
   hello.nonce = in.nonce();
   hello.formed = in.formed();
   if (hello.formed) {
-    auto membership = get_membership("Hello", in.membership());
-    if (!membership) return std::unexpected(membership.error());
-    hello.membership = std::move(*membership);
+    hello.membership = GANTRY_TRY(get_membership("Hello", in.membership()));
     hello.given_up = in.given_up();
   } else if (!in.membership().empty()) {
     return bad("Hello.membership of a member that belongs to no group");

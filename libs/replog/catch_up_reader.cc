@@ -70,8 +70,7 @@ Result<std::string> CatchUpReader::Load::record_at(LogPosition position) {
   std::string bytes(static_cast<std::size_t>(size), '\0');
   n = p->file->read_at(position - p->start, bytes);
   if (!n) return std::unexpected(n.error());
-  const auto record = verify_record(bytes, position, epochs);
-  if (!record) return std::unexpected(record.error());
+  GANTRY_TRY(verify_record(bytes, position, epochs));
   return bytes;
 }
 

@@ -11,10 +11,9 @@ namespace gantry::replog {
 
 Result<std::unique_ptr<CheckpointFile>> CheckpointFile::open(io::FileSystem& fs,
                                                              const std::string& path) {
-  auto file = io::TwoSlotFile::open(fs, path);
-  if (!file) return std::unexpected(file.error());
+  auto file = GANTRY_TRY(io::TwoSlotFile::open(fs, path));
   auto result = std::make_unique<CheckpointFile>();
-  result->file_ = std::move(*file);
+  result->file_ = std::move(file);
   if (!result->file_->payload()) return result;
   const KeyValueText text = KeyValueText::parse(*result->file_->payload());
   Checkpoint c;

@@ -122,9 +122,8 @@ bool CommittedLog::is_valid(const Records& records) const {
 Result<void> CommittedLog::overwrite(const Records& records) const {
   if (!is_valid(records)) return make_error(ErrorCode::kCorrupt, "the copy is not valid");
   // A sync through the log's own handle could hide a failed write from the log.
-  const auto opened = files_->file_at(records.from)->reopen();
-  if (!opened) return std::unexpected(opened.error());
-  io::File& file = **opened;
+  const auto opened = GANTRY_TRY(files_->file_at(records.from)->reopen());
+  io::File& file = *opened;
   if (file.size().value_or(0) < files_->file_bytes())
     GANTRY_TRY(file.truncate(files_->file_bytes()));
   // One write includes a blank's padding: the kernel must read a page to change a part of it.

@@ -20,9 +20,8 @@ Result<void> SyncHandles::sync(const std::vector<std::shared_ptr<io::File>>& fil
     auto known = std::ranges::find_if(
         handles_, [&](const Handle& handle) { return handle.of.lock() == file; });
     if (known == handles_.end()) {
-      auto own = file->reopen();
-      if (!own) return std::unexpected(own.error());
-      known = handles_.insert(handles_.end(), {file, std::move(*own)});
+      auto own = GANTRY_TRY(file->reopen());
+      known = handles_.insert(handles_.end(), {file, std::move(own)});
     }
     GANTRY_TRY(known->own->sync());
   }

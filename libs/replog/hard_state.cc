@@ -58,10 +58,9 @@ Result<std::unique_ptr<HardStateFile>> HardStateFile::open(io::FileSystem& fs,
                                                            std::int64_t file_bytes,
                                                            const std::string& new_uuid,
                                                            bool* created) {
-  auto file = io::TwoSlotFile::open(fs, path);
-  if (!file) return std::unexpected(file.error());
+  auto file = GANTRY_TRY(io::TwoSlotFile::open(fs, path));
   auto result = std::make_unique<HardStateFile>();
-  result->file_ = std::move(*file);
+  result->file_ = std::move(file);
   *created = !result->file_->payload().has_value();
   if (*created) {
     HardState fresh;
@@ -78,12 +77,8 @@ Result<std::unique_ptr<HardStateFile>> HardStateFile::open(io::FileSystem& fs,
   s.file_bytes = text.get_int(kFileBytes, 0);
   s.starts = text.get_int("starts", 0);
   s.recovering = text.get("recovering") == "true";
-  auto formed = get_members(text, "formed", path);
-  if (!formed) return std::unexpected(formed.error());
-  s.formed = std::move(*formed);
-  auto recovered = get_members(text, "recovered", path);
-  if (!recovered) return std::unexpected(recovered.error());
-  s.recovered = std::move(*recovered);
+  s.formed = GANTRY_TRY(get_members(text, "formed", path));
+  s.recovered = GANTRY_TRY(get_members(text, "recovered", path));
   s.given_up = text.get("givenUp") == "true";
   s.proofs_required = text.get("proofsRequired") == "true";
   s.was_standby = text.get("wasStandby") == "true";

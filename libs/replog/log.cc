@@ -143,17 +143,16 @@ Result<LogPosition> Log::append_internal(InternalRecord kind, std::string_view b
   fields.body = body;
   fields.store_host = store_host_;
   fields.born_host = store_host_;
-  auto place = reserve(protocol::encoded_size(fields), AppendKind::kInternal);
-  if (!place) return std::unexpected(place.error());
-  fields.position = place->position;
+  auto place = GANTRY_TRY(reserve(protocol::encoded_size(fields), AppendKind::kInternal));
+  fields.position = place.position;
   fields.store_timestamp_ms = store_time_ms();
   // After a restart, the store time goes on from the last record. The wall clock tells two starts
   // from one copy of a store apart.
   fields.born_timestamp_ms =
       kind == InternalRecord::kTermStart ? clock_.wall_ms() : fields.store_timestamp_ms;
-  protocol::encode_record(fields, place->data);
-  publish(*place, protocol::view_of(fields, place->data));
-  return place->position;
+  protocol::encode_record(fields, place.data);
+  publish(place, protocol::view_of(fields, place.data));
+  return place.position;
 }
 
 void Log::append_command(std::string body, Done done) {
@@ -169,10 +168,10 @@ void Log::append_command(std::string body, Done done) {
 }
 
 Result<raft::MembershipLog::Entry> Log::append_membership(const raft::Membership& membership) {
-  const auto position = append_internal(InternalRecord::kMembership, membership.encode());
-  if (!position) return std::unexpected(position.error());
+  const auto position =
+      GANTRY_TRY(append_internal(InternalRecord::kMembership, membership.encode()));
   flush_to_ = end_;
-  return raft::MembershipLog::Entry{*position, end_, membership};
+  return raft::MembershipLog::Entry{position, end_, membership};
 }
 
 Result<Log::TermBegin> Log::begin_term(Term term, const protocol::RecordHost& store_host,

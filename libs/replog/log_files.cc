@@ -27,9 +27,8 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
   const std::int64_t file_bytes = log->options_.file_bytes;
   GANTRY_TRY(io::create_directories_durably(fs, dir));
   if (log->options_.recreates_files) GANTRY_TRY(log->recreate_lost_files());
-  const auto entries = fs.list(dir);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(fs.list(dir));
+  for (const io::DirectoryEntry& entry : entries) {
     const std::string path = dir + "/" + entry.name;
     const auto start = parse_position_file_name(entry.name);
     if (!start) {
@@ -43,7 +42,7 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
     }
     // A file whose allocation was interrupted holds nothing: sizes grow before content comes.
     if (entry.size != file_bytes) {
-      const bool last = &entry == &entries->back();
+      const bool last = &entry == &entries.back();
       if (last && entry.size < file_bytes && !log->files_.empty()) {
         GANTRY_TRY(fs.remove(path));
         continue;
@@ -64,9 +63,8 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
           ErrorCode::kCorrupt,
           fmt::format("{}: name is not a multiple of the file size {}", path, file_bytes));
     }
-    auto file = fs.open(path, io::OpenMode::kReadWrite);
-    if (!file) return std::unexpected(file.error());
-    log->files_.push_back({LogPosition(*start), std::move(*file)});
+    auto file = GANTRY_TRY(fs.open(path, io::OpenMode::kReadWrite));
+    log->files_.push_back({LogPosition(*start), std::move(file)});
   }
   log->naming_->end = log->end();
   return log;
@@ -75,20 +73,18 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
 Result<LogFiles::Entry> LogFiles::recreate(LogPosition start) {
   const std::string path = options_.directory + "/" + position_file_name(start.v);
   kLog.warn("{} is short or missing, and is filled with zeros until it is repaired", path);
-  auto file = fs_.open(path, io::OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
-  GANTRY_TRY((*file)->truncate(file_bytes()));
-  GANTRY_TRY((*file)->sync());
+  auto file = GANTRY_TRY(fs_.open(path, io::OpenMode::kCreate));
+  GANTRY_TRY(file->truncate(file_bytes()));
+  GANTRY_TRY(file->sync());
   GANTRY_TRY(fs_.sync_directory(options_.directory));
-  return Entry{start, std::move(*file)};
+  return Entry{start, std::move(file)};
 }
 
 Result<void> LogFiles::recreate_lost_files() {
   constexpr std::int64_t kGapFilesMax = 16;  // a longer gap suggests a file of another store
-  const auto entries = fs_.list(options_.directory);
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(fs_.list(options_.directory));
   std::optional<std::int64_t> lost_from;
-  for (const io::DirectoryEntry& entry : *entries) {
+  for (const io::DirectoryEntry& entry : entries) {
     const auto start = parse_position_file_name(entry.name);
     if (!start || *start % file_bytes() != 0) continue;
     if (lost_from && *start - *lost_from <= kGapFilesMax * file_bytes()) {
@@ -100,9 +96,8 @@ Result<void> LogFiles::recreate_lost_files() {
 }
 
 Result<void> LogFiles::prepend() {
-  auto entry = recreate(begin() - file_bytes());
-  if (!entry) return std::unexpected(entry.error());
-  files_.push_front(*std::move(entry));
+  auto entry = GANTRY_TRY(recreate(begin() - file_bytes()));
+  files_.push_front(std::move(entry));
   return {};
 }
 
@@ -139,32 +134,28 @@ LogFiles::NextFile LogFiles::next_file() {
 Result<void> LogFiles::NextFile::make() {
   const std::string path = directory + "/" + position_file_name(start.v);
   const std::string temporary = fmt::format("{}.{}.tmp", path, attempt);
-  auto opened = fs->open(temporary, io::OpenMode::kCreate);
-  if (!opened) return std::unexpected(opened.error());
-  if (auto allocated = (*opened)->allocate(bytes); !allocated) {
-    opened->reset();
+  auto opened = GANTRY_TRY(fs->open(temporary, io::OpenMode::kCreate));
+  if (auto allocated = opened->allocate(bytes); !allocated) {
+    opened.reset();
     ignore_result(fs->remove(temporary), "the allocation error is what matters");
     return allocated;
   }
-  GANTRY_TRY((*opened)->sync());
+  GANTRY_TRY(opened->sync());
   {
     const std::lock_guard lock(naming->mutex);
-    const auto exists = fs->exists(path);
-    if (!exists) return std::unexpected(exists.error());
-    if (naming->truncations != truncations || (!*exists && naming->end != start)) {
+    const auto exists = GANTRY_TRY(fs->exists(path));
+    if (naming->truncations != truncations || (!exists && naming->end != start)) {
       ignore_result(fs->remove(temporary), "it is not the next file any more");
       return make_error(ErrorCode::kConflict, path + ": not the next file any more");
     }
-    if (*exists) {
+    if (exists) {
       ignore_result(fs->remove(temporary), "another thread made the file first and took the name");
     } else {
       GANTRY_TRY(fs->rename(temporary, path));
     }
   }
   GANTRY_TRY(fs->sync_directory(directory));
-  auto file_result = fs->open(path, io::OpenMode::kReadWrite);
-  if (!file_result) return std::unexpected(file_result.error());
-  file = std::move(*file_result);
+  file = GANTRY_TRY(fs->open(path, io::OpenMode::kReadWrite));
   return {};
 }
 
@@ -177,9 +168,8 @@ void LogFiles::adopt(NextFile next) {
 
 // Files that were made, but not adopted before a cut; with naming_->mutex.
 Result<void> LogFiles::remove_unadopted() {
-  const auto entries = fs_.list(options_.directory);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(fs_.list(options_.directory));
+  for (const io::DirectoryEntry& entry : entries) {
     const auto start = parse_position_file_name(entry.name);
     if (!start || find(LogPosition(*start)) != nullptr) continue;
     GANTRY_TRY(fs_.remove(options_.directory + "/" + entry.name));

@@ -35,14 +35,10 @@ class Verifier {
       if (bytes_.size() - at_ < protocol::kBlankHeaderBytes)
         return bad(position, "bytes are missing");
       if (load_be<std::uint32_t>(bytes_.data() + at_ + 4) == protocol::kBlankMagic) {
-        auto next = blank(position);
-        if (!next) return std::unexpected(next.error());
-        position = *next;
+        position = GANTRY_TRY(blank(position));
         behind_blank = true;
       } else {
-        auto next = record(position);
-        if (!next) return std::unexpected(next.error());
-        position = *next;
+        position = GANTRY_TRY(record(position));
         behind_blank = false;
       }
     }
@@ -104,15 +100,13 @@ class Verifier {
 
   Result<void> note_internal(const protocol::RecordView& record, InternalRecord kind) {
     if (kind == InternalRecord::kTermStart) {
-      const auto start = TermStart::decode(record.body);
-      if (!start) return std::unexpected(start.error());
-      range_.flush_mode = start->flush_mode;
-      found_.push_back(epochs_of(*start, record.position).back());
+      const auto start = GANTRY_TRY(TermStart::decode(record.body));
+      range_.flush_mode = start.flush_mode;
+      found_.push_back(epochs_of(start, record.position).back());
     } else if (kind == InternalRecord::kMembership) {
-      auto membership = raft::Membership::decode(record.body);
-      if (!membership) return std::unexpected(membership.error());
+      auto membership = GANTRY_TRY(raft::Membership::decode(record.body));
       range_.memberships.push_back(
-          {record.position, record.position + record.total_size, std::move(*membership)});
+          {record.position, record.position + record.total_size, std::move(membership)});
     }
     return {};
   }

@@ -108,15 +108,13 @@ Result<std::string_view> LogReader::read(LogPosition position, std::size_t size,
     const auto valid = static_cast<std::size_t>(std::min(place.end, written) - place.start);
     const auto skip = static_cast<std::size_t>(position - place.start);
     // Not all that is valid: the newest block may grow faster than it can be fetched.
-    auto block = load(place, std::min(valid, skip + size), valid, status);
-    if (!block) return std::unexpected(block.error());
+    auto block = GANTRY_TRY(load(place, std::min(valid, skip + size), valid, status));
     if (*status == Status::kWouldBlock) return std::string_view{};
-    if ((*block)->valid <= skip) {
+    if (block->valid <= skip) {
       return make_error(ErrorCode::kCorrupt,
                         fmt::format("the log ends before position {}", position.v));
     }
-    const std::string_view piece((*block)->data.get() + skip,
-                                 std::min(size, (*block)->valid - skip));
+    const std::string_view piece(block->data.get() + skip, std::min(size, block->valid - skip));
     if (joined_.empty() && piece.size() == size) return piece;
     joined_.append(piece);
     size -= piece.size();

@@ -148,9 +148,8 @@ Result<std::string> Log::read_record_blocking(LogPosition position) const {
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
   }
   if (const std::string_view cached = cache_.at(position); !cached.empty()) {
-    auto record = protocol::decode_record(cached);
-    if (!record) return std::unexpected(record.error());
-    return std::string(record->bytes);
+    auto record = GANTRY_TRY(protocol::decode_record(cached));
+    return std::string(record.bytes);
   }
   std::string bytes(protocol::kRecordBytesMin, '\0');
   auto n = files_->read(position, bytes);
@@ -163,16 +162,14 @@ Result<std::string> Log::read_record_blocking(LogPosition position) const {
   bytes.resize(size);
   n = files_->read(position, bytes);
   if (!n) return std::unexpected(n.error());
-  auto record = verify_record(std::string_view(bytes).substr(0, *n), position, epochs_);
-  if (!record) return std::unexpected(record.error());
+  GANTRY_TRY(verify_record(std::string_view(bytes).substr(0, *n), position, epochs_));
   return bytes;
 }
 
 Result<protocol::RecordView> Log::find_record(LogPosition position,
                                               std::optional<Missing>* missing) const {
-  const auto head = find_head(position, sizeof(std::uint32_t), missing);
-  if (!head) return std::unexpected(head.error());
-  const auto size = load_be<std::uint32_t>(head->data());
+  const auto head = GANTRY_TRY(find_head(position, sizeof(std::uint32_t), missing));
+  const auto size = load_be<std::uint32_t>(head.data());
   const LogPosition file_end = files_->file_start(position) + files_->file_bytes();
   if (size < protocol::kRecordBytesMin || size > options_.stored_bytes_max() ||
       position + size > std::min(applied_, file_end)) {

@@ -16,16 +16,12 @@ Result<void> Log::open() {
   GANTRY_TRY(io::create_directories_durably(fs_, options_.raft_directory));
   const bool recreates = options_.recreates_files &&
                          stored_file_bytes(fs_, options_.raft_directory) == options_.file_bytes;
-  auto files = LogFiles::open(fs_, {options_.commit_log_directory, options_.file_bytes, recreates});
-  if (!files) return std::unexpected(files.error());
-  files_ = std::move(*files);
-  auto hard_state = HardStateFile::open(fs_, options_.raft_directory + "/hardstate",
-                                        options_.file_bytes, options_.new_member_uuid, &created_);
-  if (!hard_state) return std::unexpected(hard_state.error());
-  hard_state_ = std::move(*hard_state);
-  auto checkpoint = CheckpointFile::open(fs_, options_.raft_directory + "/checkpoint");
-  if (!checkpoint) return std::unexpected(checkpoint.error());
-  checkpoint_ = std::move(*checkpoint);
+  files_ = GANTRY_TRY(
+      LogFiles::open(fs_, {options_.commit_log_directory, options_.file_bytes, recreates}));
+  hard_state_ =
+      GANTRY_TRY(HardStateFile::open(fs_, options_.raft_directory + "/hardstate",
+                                     options_.file_bytes, options_.new_member_uuid, &created_));
+  checkpoint_ = GANTRY_TRY(CheckpointFile::open(fs_, options_.raft_directory + "/checkpoint"));
   const std::string boot_id = fs_.boot_id();
   same_boot_ = last_checkpoint() && !boot_id.empty() && last_checkpoint()->boot_id == boot_id;
   read_write_mark();
@@ -129,14 +125,13 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
         const LogPosition end = record.position + record.total_size;
         if (!behind_hole) kept_ms = record.store_timestamp_ms;
         if (internal_kind(record) == InternalRecord::kMembership) {
-          auto body = raft::Membership::decode(record.body);
-          if (!body) return std::unexpected(body.error());
+          auto body = GANTRY_TRY(raft::Membership::decode(record.body));
           // Of a group that has begun again since then: it says nothing any more.
           const raft::Kinship kin =
-              raft::kinship(result.memberships.all().front().membership, *body);
+              raft::kinship(result.memberships.all().front().membership, body);
           if (kin == raft::Kinship::kSame || kin == raft::Kinship::kNewer) {
-            alone = alone && only_voter(*body, member_uuid());
-            result.memberships.add({record.position, end, std::move(*body)});
+            alone = alone && only_voter(body, member_uuid());
+            result.memberships.add({record.position, end, std::move(body)});
           }
         }
         stopped = stopped || !(alone || end <= known_committed);

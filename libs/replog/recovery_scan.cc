@@ -87,33 +87,31 @@ class Scanner {
     LogPosition position = std::max(options_.from, files_.begin());
     result_.end = result_.records_end = position;
     while (position < std::min(files_.end(), options_.to)) {
-      auto step = next_at(position);
-      if (!step) return std::unexpected(step.error());
-      if (step->record) {
+      auto step = GANTRY_TRY(next_at(position));
+      if (step.record) {
         if (bad_from_) close_damage(position);
-        if (on_record) GANTRY_TRY(on_record(*step->record));
-        note(*step->record);
-        position += step->record->total_size;
+        if (on_record) GANTRY_TRY(on_record(*step.record));
+        note(*step.record);
+        position += step.record->total_size;
         result_.end = result_.records_end = position;
-      } else if (step->blank_bytes > 0) {
+      } else if (step.blank_bytes > 0) {
         if (bad_from_) close_damage(position);
-        position += step->blank_bytes;
+        position += step.blank_bytes;
         result_.end = position;
       } else {
         if (!bad_from_) {
           bad_from_ = position;
-          result_.end_reason = step->zero ? "" : step->reason;
+          result_.end_reason = step.zero ? "" : step.reason;
         }
-        if (step->zero && !step->maybe_more) break;
+        if (step.zero && !step.maybe_more) break;
         if (!options_.resynchronise) {
-          result_.garbage_behind_end = !step->zero;
+          result_.garbage_behind_end = !step.zero;
           break;
         }
-        auto found = resynchronise(position + 1);
-        if (!found) return std::unexpected(found.error());
-        if (!*found) break;
+        auto found = GANTRY_TRY(resynchronise(position + 1));
+        if (!found) break;
         if (result_.end_reason.empty()) result_.end_reason = "zeros inside the log";
-        position = **found;
+        position = *found;
       }
     }
     return std::move(result_);
@@ -152,10 +150,9 @@ class Scanner {
     if (size == 0 && magic == 0) {
       step.zero = true;
       step.reason = "zeros";
-      auto more = any_nonzero_behind(position);
-      if (!more) return std::unexpected(more.error());
-      step.maybe_more = *more;
-      result_.garbage_behind_end = result_.garbage_behind_end || *more;
+      auto more = GANTRY_TRY(any_nonzero_behind(position));
+      step.maybe_more = more;
+      result_.garbage_behind_end = result_.garbage_behind_end || more;
       return step;
     }
     result_.garbage_behind_end = true;  // until a record proves otherwise
@@ -185,24 +182,21 @@ class Scanner {
       if (!synced || *synced) return synced;
     }
     // Only the next 64 KiB and the next file's head: what a torn or reordered write can leave.
-    auto bytes = window_.at(position, 64 << 10);
-    if (!bytes) return std::unexpected(bytes.error());
-    if (!all_zero(bytes->substr(0, 64 << 10))) return true;
+    auto bytes = GANTRY_TRY(window_.at(position, 64 << 10));
+    if (!all_zero(bytes.substr(0, 64 << 10))) return true;
     const LogPosition next = files_.file_start(position) + files_.file_bytes();
     if (next >= files_.end()) return false;
     std::string head(4096, '\0');
-    const auto n = files_.read(next, head);
-    if (!n) return std::unexpected(n.error());
-    return !all_zero(std::string_view(head).substr(0, *n));
+    const auto n = GANTRY_TRY(files_.read(next, head));
+    return !all_zero(std::string_view(head).substr(0, n));
   }
 
   Result<bool> any_nonzero_before(LogPosition position, LogPosition limit) {
     while (position < std::min(limit, options_.to)) {
-      auto bytes = window_.at(position, 1);
-      if (!bytes) return std::unexpected(bytes.error());
-      if (bytes->empty()) return false;
-      if (!all_zero(*bytes)) return true;
-      position += static_cast<std::int64_t>(bytes->size());
+      auto bytes = GANTRY_TRY(window_.at(position, 1));
+      if (bytes.empty()) return false;
+      if (!all_zero(bytes)) return true;
+      position += static_cast<std::int64_t>(bytes.size());
     }
     return false;
   }
@@ -212,16 +206,15 @@ class Scanner {
     LogPosition position = from;
     const LogPosition limit = std::min(files_.end(), options_.to);
     while (position < limit) {
-      auto bytes = window_.at(position, protocol::kRecordBytesMin);
-      if (!bytes) return std::unexpected(bytes.error());
-      if (bytes->size() < 8) {
+      auto bytes = GANTRY_TRY(window_.at(position, protocol::kRecordBytesMin));
+      if (bytes.size() < 8) {
         position = files_.file_start(position) + files_.file_bytes();
         continue;
       }
-      if (!options_.writes_lost && position >= options_.durable && all_zero(*bytes)) {
+      if (!options_.writes_lost && position >= options_.durable && all_zero(bytes)) {
         const LogPosition next = files_.file_start(position) + files_.file_bytes();
         if (position + static_cast<std::int64_t>(Window::kBytes) < next &&
-            bytes->size() < Window::kBytes) {
+            bytes.size() < Window::kBytes) {
           // The rest of a window: look on.
         } else if (next >= limit) {
           return std::optional<LogPosition>{};
@@ -230,15 +223,14 @@ class Scanner {
           continue;
         }
       }
-      const auto hit = find_magic(*bytes);
+      const auto hit = find_magic(bytes);
       if (!hit) {
-        position += static_cast<std::int64_t>(bytes->size()) - 7;
+        position += static_cast<std::int64_t>(bytes.size()) - 7;
         continue;
       }
       position += static_cast<std::int64_t>(*hit);
-      auto step = next_at(position);
-      if (!step) return std::unexpected(step.error());
-      if (step->record || step->blank_bytes > 0) return position;
+      auto step = GANTRY_TRY(next_at(position));
+      if (step.record || step.blank_bytes > 0) return position;
       position += 1;
     }
     return std::optional<LogPosition>{};

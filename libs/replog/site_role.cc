@@ -106,19 +106,18 @@ Result<std::int64_t> SiteRole::accept(std::string_view bytes, LogPosition to,
                                       const std::vector<Epoch>& epochs) {
   assert(replica_.is_standby() && !is_fenced());
   const LogPosition from = log_.end();
-  const auto range =
+  const auto range = GANTRY_TRY(
       verify_range(bytes, from, to, log_.file_bytes(), epochs, log_.epochs().apache_at(from - 1),
-                   is_outdated() ? nullptr : replica_.options_.find_facts);
-  if (!range) return std::unexpected(range.error());
+                   is_outdated() ? nullptr : replica_.options_.find_facts));
   GANTRY_TRY(log_.ensure_capacity(to));
-  log_.accept(from, to, *range);
+  log_.accept(from, to, range);
   is_outdated() ? log_.release_written() : log_.commit_to(to);
   if (log_.hard_state().state().recovering && !log_.truncated_tail().exceeds(log_.durable())) {
     HardState hard = log_.hard_state().state();
     hard.recovering = false;
     save(std::move(hard));
   }
-  return range->last_store_time_ms;
+  return range.last_store_time_ms;
 }
 
 void SiteRole::install(const Install& install) {

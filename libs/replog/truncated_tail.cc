@@ -12,17 +12,16 @@ Result<void> TruncatedTail::save(const LogFiles& files, LogPosition from, LogPos
   std::string piece;
   for (LogPosition start = files.file_start(from); start < to; start += files.file_bytes()) {
     const auto copy =
-        fs_.open(directory_ + '/' + position_file_name(start.v), io::OpenMode::kCreate);
-    if (!copy) return std::unexpected(copy.error());
-    GANTRY_TRY((*copy)->truncate(files.file_bytes()));
+        GANTRY_TRY(fs_.open(directory_ + '/' + position_file_name(start.v), io::OpenMode::kCreate));
+    GANTRY_TRY(copy->truncate(files.file_bytes()));
     const LogPosition end = std::min(to, start + files.file_bytes());
     for (LogPosition at = start; at < end; at += std::ssize(piece)) {
       piece.assign(static_cast<std::size_t>(std::min<std::int64_t>(end - at, 1 << 20)), '\0');
       GANTRY_TRY(files.read(at, piece));
       const io::Slice slice{piece.data(), piece.size()};
-      GANTRY_TRY((*copy)->write_at(at - start, {&slice, 1}));
+      GANTRY_TRY(copy->write_at(at - start, {&slice, 1}));
     }
-    GANTRY_TRY((*copy)->sync());
+    GANTRY_TRY(copy->sync());
   }
   return io::write_file_atomically(fs_, directory_ + "/end", position_file_name(synced.v));
 }

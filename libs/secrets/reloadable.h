@@ -49,9 +49,7 @@ class Reloadable {
   struct State {
     State(FileWatch watch, Read reader) : files(std::move(watch)), read(std::move(reader)) {}
     Result<void> load() {
-      Result<T> fresh = read();
-      if (!fresh) return std::unexpected(std::move(fresh).error());
-      value = *std::move(fresh);
+      value = GANTRY_TRY(read());
       return {};
     }
 

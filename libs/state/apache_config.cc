@@ -85,14 +85,12 @@ std::string in(const std::string& directory, std::string_view file) {
 Result<void> read_offsets(io::FileSystem& fs, const std::string& directory, ApacheConfig& out) {
   const std::string plain = in(directory, kOffsetsFile);
   const std::string lmq = in(directory, kLmqOffsetsFile);
-  const auto has_lmq = fs.exists(lmq);
-  if (!has_lmq) return std::unexpected(has_lmq.error());
-  const auto has_plain = fs.exists(plain);
-  if (!has_plain) return std::unexpected(has_plain.error());
-  if (!*has_lmq) return read_with_backup(fs, plain, parse_consumer_offset_json, out);
+  const auto has_lmq = GANTRY_TRY(fs.exists(lmq));
+  const auto has_plain = GANTRY_TRY(fs.exists(plain));
+  if (!has_lmq) return read_with_backup(fs, plain, parse_consumer_offset_json, out);
   ApacheConfig of_lmq;
   GANTRY_TRY(read_with_backup(fs, lmq, parse_consumer_offset_json, of_lmq));
-  if (*has_plain) {
+  if (has_plain) {
     ApacheConfig of_plain;
     GANTRY_TRY(read_with_backup(fs, plain, parse_consumer_offset_json, of_plain));
     const bool plain_is_newer =
@@ -125,9 +123,8 @@ Result<void> read_mappings(io::FileSystem& fs, const std::string& path, Imported
 
 Result<void> write_mappings(io::FileSystem& fs, const std::string& path, const std::string& text) {
   if (!text.empty()) return write_with_backup(fs, path, text);
-  const auto had_some = fs.exists(path);
-  if (!had_some) return std::unexpected(had_some.error());
-  if (!*had_some) return {};
+  const auto had_some = GANTRY_TRY(fs.exists(path));
+  if (!had_some) return {};
   return write_with_backup(fs, path, protocol::TopicQueueMappingFile().to_json());
 }
 
@@ -142,9 +139,8 @@ Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& c
   GANTRY_TRY(read_offsets(fs, config_directory, out));
   GANTRY_TRY(read_with_backup(fs, in(config_directory, kDelayFile), parse_delay_offset_json, out));
   const std::string modes = in(config_directory, kRequestModeFile);
-  const auto set = fs.exists(modes);
-  if (!set) return std::unexpected(set.error());
-  if (*set) GANTRY_TRY(read_with_backup(fs, modes, parse_message_request_mode_json, out));
+  const auto set = GANTRY_TRY(fs.exists(modes));
+  if (set) GANTRY_TRY(read_with_backup(fs, modes, parse_message_request_mode_json, out));
   return out;
 }
 
@@ -156,9 +152,8 @@ Result<void> write_apache_config(io::FileSystem& fs, const ApacheConfigFiles& fi
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kOffsetsFile), files.consumer_offset));
   // Whichever of them Apache RocketMQ reads.
   const std::string lmq = in(config_directory, kLmqOffsetsFile);
-  const auto has_lmq = fs.exists(lmq);
-  if (!has_lmq) return std::unexpected(has_lmq.error());
-  if (*has_lmq) GANTRY_TRY(write_with_backup(fs, lmq, files.consumer_offset));
+  const auto has_lmq = GANTRY_TRY(fs.exists(lmq));
+  if (has_lmq) GANTRY_TRY(write_with_backup(fs, lmq, files.consumer_offset));
   GANTRY_TRY(write_mappings(fs, in(config_directory, kMappingFile), files.topic_queue_mapping));
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kDelayFile), files.delay_offset));
   return write_with_backup(fs, in(config_directory, kRequestModeFile), files.message_request_mode);

@@ -39,9 +39,7 @@ Result<protocol::DataVersion> version_of(const JsonNode& root) {
   const auto take = [&](std::string_view name, std::int64_t& out) -> Result<void> {
     const auto member = node->member(name);
     if (!member) return {};
-    auto number = number_of<std::int64_t>(member->text(), name);
-    if (!number) return std::unexpected(std::move(number).error());
-    out = *number;
+    out = GANTRY_TRY(number_of<std::int64_t>(member->text(), name));
     return {};
   };
   GANTRY_TRY(take("stateVersion", version.state_version));
@@ -78,10 +76,9 @@ void write_version(JsonWriter& out, const protocol::DataVersion& version) {
 }  // namespace
 
 Result<void> parse_topics_json(std::string_view text, ImportedState& out) {
-  auto table = protocol::TopicConfigTable::from_json(text);
-  if (!table) return std::unexpected(std::move(table).error());
-  out.topics_version = table->data_version;
-  for (auto& [name, config] : table->topics) {
+  auto table = GANTRY_TRY(protocol::TopicConfigTable::from_json(text));
+  out.topics_version = table.data_version;
+  for (auto& [name, config] : table.topics) {
     if (config.topic_name.empty()) config.topic_name = name;
     out.topics.push_back(std::move(config));
   }
@@ -89,14 +86,13 @@ Result<void> parse_topics_json(std::string_view text, ImportedState& out) {
 }
 
 Result<void> parse_subscription_group_json(std::string_view text, ImportedState& out) {
-  auto table = protocol::SubscriptionGroupTable::from_json(text);
-  if (!table) return std::unexpected(std::move(table).error());
-  out.groups_version = table->data_version;
-  for (auto& [name, config] : table->groups) {
+  auto table = GANTRY_TRY(protocol::SubscriptionGroupTable::from_json(text));
+  out.groups_version = table.data_version;
+  for (auto& [name, config] : table.groups) {
     if (config.group_name.empty()) config.group_name = name;
     out.groups.push_back(std::move(config));
   }
-  for (const auto& [group, by_topic] : table->forbidden) {
+  for (const auto& [group, by_topic] : table.forbidden) {
     for (const auto& [topic, bits] : by_topic) {
       if (bits != 0) out.forbidden.push_back({group, topic, bits});
     }
@@ -105,13 +101,10 @@ Result<void> parse_subscription_group_json(std::string_view text, ImportedState&
 }
 
 Result<void> parse_consumer_offset_json(std::string_view text, ImportedState& out) {
-  auto document = JsonDocument::parse(text);
-  if (!document) return std::unexpected(std::move(document).error());
-  const JsonNode root = document->root();
+  auto document = GANTRY_TRY(JsonDocument::parse(text));
+  const JsonNode root = document.root();
   if (!root.is_object()) return corrupt("not a JSON object");
-  auto version = version_of(root);
-  if (!version) return std::unexpected(std::move(version).error());
-  out.offsets_version = *version;
+  out.offsets_version = GANTRY_TRY(version_of(root));
   const auto table = root.member("offsetTable");
   if (!table) return {};
   if (!table->is_object()) return corrupt("offsetTable is not an object");
@@ -124,13 +117,10 @@ Result<void> parse_consumer_offset_json(std::string_view text, ImportedState& ou
 }
 
 Result<void> parse_delay_offset_json(std::string_view text, ImportedState& out) {
-  auto document = JsonDocument::parse(text);
-  if (!document) return std::unexpected(std::move(document).error());
-  const JsonNode root = document->root();
+  auto document = GANTRY_TRY(JsonDocument::parse(text));
+  const JsonNode root = document.root();
   if (!root.is_object()) return corrupt("not a JSON object");
-  auto version = version_of(root);
-  if (!version) return std::unexpected(std::move(version).error());
-  out.delay_version = *version;
+  out.delay_version = GANTRY_TRY(version_of(root));
   const auto table = root.member("offsetTable");
   if (!table) return {};
   if (!table->is_object()) return corrupt("offsetTable is not an object");
@@ -147,9 +137,8 @@ Result<void> parse_delay_offset_json(std::string_view text, ImportedState& out) 
 }
 
 Result<void> parse_message_request_mode_json(std::string_view text, ImportedState& out) {
-  auto table = protocol::MessageRequestModeTable::from_json(text);
-  if (!table) return std::unexpected(std::move(table).error());
-  for (auto& [topic, groups] : table->modes) {
+  auto table = GANTRY_TRY(protocol::MessageRequestModeTable::from_json(text));
+  for (auto& [topic, groups] : table.modes) {
     for (auto& [group, mode] : groups) {
       mode.topic = topic;
       mode.consumer_group = group;

@@ -106,9 +106,7 @@ Result<void> StateMachine::apply_change_tier(LogPosition record_end,
                     .passed_ms = in.passed_ms(),
                     .settings = settings_in(in)};
   if (in.has_segment()) {
-    auto segment = from_proto(in.segment());
-    if (!segment) return std::unexpected(std::move(segment).error());
-    change.segment = *std::move(segment);
+    change.segment = GANTRY_TRY(from_proto(in.segment()));
   }
   // A trim may have been in flight when the leader decided.
   if (change.kind == TierChange::Kind::kEnable) change.position = std::max(change.position, trim_);
@@ -118,12 +116,11 @@ Result<void> StateMachine::apply_change_tier(LogPosition record_end,
 
 Result<void> StateMachine::load_segments(const proto::Snapshot& in) {
   for (const proto::Segment& entry : in.segments()) {
-    auto segment = from_proto(entry);
-    if (!segment) return std::unexpected(std::move(segment).error());
-    if (!tier_.segments_.empty() && segment->from < tier_.segments_.back().to) {
+    auto segment = GANTRY_TRY(from_proto(entry));
+    if (!tier_.segments_.empty() && segment.from < tier_.segments_.back().to) {
       return make_error(ErrorCode::kCorrupt, "state snapshot: segments are out of order");
     }
-    tier_.segments_.push_back(*std::move(segment));
+    tier_.segments_.push_back(std::move(segment));
   }
   for (const proto::TierGarbage& entry : in.tier_garbage()) {
     tier_.garbage_.push_back({entry.upload(), LogPosition(entry.freed_at()), entry.freed_ms()});

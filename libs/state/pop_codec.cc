@@ -98,15 +98,11 @@ Result<PopStep> from_proto(const proto::PopStep& in) {
   PopStep out{.of = {in.group(), in.topic(), in.queue_id()}, .what = {}};
   switch (in.what_case()) {
     case proto::PopStep::kTake: {
-      auto take = read(in.take());
-      if (!take) return std::unexpected(std::move(take).error());
-      out.what = *std::move(take);
+      out.what = GANTRY_TRY(read(in.take()));
       return out;
     }
     case proto::PopStep::kFinish: {
-      auto finish = read(in.finish());
-      if (!finish) return std::unexpected(std::move(finish).error());
-      out.what = *std::move(finish);
+      out.what = GANTRY_TRY(read(in.finish()));
       return out;
     }
     case proto::PopStep::kHide:

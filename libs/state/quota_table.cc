@@ -71,9 +71,8 @@ void to_proto(const protocol::Quota& in, proto::Quota& out) {
 }
 
 Result<void> StateMachine::put_quota(const proto::Quota& in) {
-  const auto kind = stored_quota_kind(in.kind());
-  if (!kind) return std::unexpected(kind.error());
-  protocol::Quota quota{*kind, in.name()};
+  const auto kind = GANTRY_TRY(stored_quota_kind(in.kind()));
+  protocol::Quota quota{kind, in.name()};
   if (in.name().empty() || in.limits_size() > std::ssize(quota.limits) ||
       std::ranges::any_of(in.limits(), [](std::int64_t limit) { return limit < 0; })) {
     return make_error(ErrorCode::kCorrupt, "a quota has no name, or impossible limits");
@@ -84,12 +83,11 @@ Result<void> StateMachine::put_quota(const proto::Quota& in) {
 }
 
 Result<void> StateMachine::set_creators(const proto::Creator& in) {
-  const auto kind = stored_quota_kind(in.kind());
-  if (!kind) return std::unexpected(kind.error());
+  const auto kind = GANTRY_TRY(stored_quota_kind(in.kind()));
   for (const std::string& name : in.names()) {
-    const bool exists = *kind == protocol::QuotaKind::kTopic ? topics_.find(name) != nullptr
-                                                             : groups_.find(name) != nullptr;
-    if (exists && !in.user().empty()) quotas_.set_creator(*kind, name, in.user());
+    const bool exists = kind == protocol::QuotaKind::kTopic ? topics_.find(name) != nullptr
+                                                            : groups_.find(name) != nullptr;
+    if (exists && !in.user().empty()) quotas_.set_creator(kind, name, in.user());
   }
   return {};
 }

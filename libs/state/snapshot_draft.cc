@@ -46,10 +46,9 @@ std::string SnapshotDraft::header(LogPosition position, std::int64_t body_bytes,
 }
 
 Result<void> SnapshotDraft::write_and_sync() {
-  const auto file = body_.finish();
-  if (!file) return std::unexpected(file.error());
-  GANTRY_TRY((*file)->write_at(0, header(position_, body_.size(), body_.checksum())));
-  return (*file)->sync();
+  const auto file = GANTRY_TRY(body_.finish());
+  GANTRY_TRY(file->write_at(0, header(position_, body_.size(), body_.checksum())));
+  return file->sync();
 }
 
 Result<void> SnapshotDraft::commit() {

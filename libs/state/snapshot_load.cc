@@ -71,17 +71,15 @@ Result<BodyParts> split_body(const io::Spool& body) {
   BodyParts parts;
   for (std::int64_t at = 0; at < body.size(); parts.ends.push_back(at)) {
     const std::int64_t begin = at;
-    const auto window = body.read(begin, kListPartBytes + kFieldHeadBytesMax);
-    if (!window) return std::unexpected(window.error());
+    const auto window = GANTRY_TRY(body.read(begin, kListPartBytes + kFieldHeadBytesMax));
     while (at < std::min(begin + kListPartBytes, body.size())) {
       const auto field =
-          field_at(std::string_view(*window).substr(static_cast<std::size_t>(at - begin)));
+          field_at(std::string_view(window).substr(static_cast<std::size_t>(at - begin)));
       if (!field || field->bytes > body.size() - at) return undecodable();
       const auto* const known = proto::Snapshot::descriptor()->FindFieldByNumber(field->number);
       if (known != nullptr && !known->is_repeated()) {
-        const auto value = body.read(at, field->bytes);
-        if (!value) return std::unexpected(value.error());
-        parts.single_values.append(*value);
+        const auto value = GANTRY_TRY(body.read(at, field->bytes));
+        parts.single_values.append(value);
       }
       at += field->bytes;
     }
@@ -92,10 +90,9 @@ Result<BodyParts> split_body(const io::Spool& body) {
 }  // namespace
 
 Result<void> StateMachine::load_snapshot(const io::Spool& body) {
-  const auto parts = split_body(body);
-  if (!parts) return std::unexpected(parts.error());
+  const auto parts = GANTRY_TRY(split_body(body));
   proto::Snapshot in;
-  if (!in.ParseFromString(parts->single_values)) return undecodable();
+  if (!in.ParseFromString(parts.single_values)) return undecodable();
   if (in.feature_level() > supported_level_) {
     return make_error(ErrorCode::kUnsupported,
                       release_too_old("the state snapshot", in.feature_level(), supported_level_));
@@ -105,10 +102,9 @@ Result<void> StateMachine::load_snapshot(const io::Spool& body) {
   loaded.applied_ = LogPosition(in.applied());
   proto::Snapshot lists;
   std::int64_t begin = 0;
-  for (const std::int64_t end : parts->ends) {
-    const auto part = body.read(begin, end - begin);
-    if (!part) return std::unexpected(part.error());
-    if (!lists.ParseFromString(*part)) return undecodable();
+  for (const std::int64_t end : parts.ends) {
+    const auto part = GANTRY_TRY(body.read(begin, end - begin));
+    if (!lists.ParseFromString(part)) return undecodable();
     begin = end;
     GANTRY_TRY(loaded.load_lists(lists));
   }

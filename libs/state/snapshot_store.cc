@@ -65,9 +65,8 @@ std::string SnapshotStore::file_name(LogPosition position) {
 
 Result<std::pair<LogPosition, std::string_view>> SnapshotStore::decode(std::string_view file) {
   const std::string_view header = file.substr(0, kHeaderBytes), body = file.substr(header.size());
-  const auto position = check_header(header, std::ssize(body), crc32(body));
-  if (!position) return std::unexpected(position.error());
-  return std::pair(*position, body);
+  const auto position = GANTRY_TRY(check_header(header, std::ssize(body), crc32(body)));
+  return std::pair(position, body);
 }
 
 Result<std::vector<SnapshotStore::File>> SnapshotStore::list(bool remove_temporary) const {
@@ -91,19 +90,16 @@ Result<std::vector<SnapshotStore::File>> SnapshotStore::list(bool remove_tempora
 }
 
 Result<io::Spool> SnapshotStore::open_valid(const File& file) const {
-  auto opened = fs_.open(file.path, io::OpenMode::kRead);
-  if (!opened) return std::unexpected(std::move(opened).error());
+  auto opened = GANTRY_TRY(fs_.open(file.path, io::OpenMode::kRead));
   std::string header(kHeaderBytes, '\0');
-  const auto got = (*opened)->read_at(0, header);
-  if (!got) return std::unexpected(got.error());
-  header.resize(*got);
-  auto body = io::Spool::of_file(*std::move(opened), kHeaderBytes);
+  const auto got = GANTRY_TRY(opened->read_at(0, header));
+  header.resize(got);
+  auto body = io::Spool::of_file(std::move(opened), kHeaderBytes);
   if (!body) return body;
-  const auto position = check_header(header, body->size(), body->checksum());
-  if (!position) return std::unexpected(position.error());
-  if (*position != file.position) {
+  const auto position = GANTRY_TRY(check_header(header, body->size(), body->checksum()));
+  if (position != file.position) {
     return make_error(ErrorCode::kCorrupt,
-                      fmt::format("holds the snapshot of position {}", position->v));
+                      fmt::format("holds the snapshot of position {}", position.v));
   }
   return body;
 }
@@ -130,9 +126,8 @@ Result<void> SnapshotStore::restart_at(LogPosition position, const io::Spool& bo
   SnapshotDraft copy = draft(position);
   GANTRY_TRY(copy.append(body));
   GANTRY_TRY(copy.commit());
-  const auto files = list(false);
-  if (!files) return std::unexpected(files.error());
-  for (const File& file : *files) {
+  const auto files = GANTRY_TRY(list(false));
+  for (const File& file : files) {
     if (file.position > position) GANTRY_TRY(fs_.remove(file.path));
   }
   GANTRY_TRY(fs_.sync_directory(directory_));
@@ -155,7 +150,7 @@ void SnapshotStore::remove_old() const {
 }
 
 Result<SnapshotStore::LoadResult> SnapshotStore::load() {
-  if (const auto cleaned = list(true); !cleaned) return std::unexpected(cleaned.error());
+  GANTRY_TRY(list(true));
   auto out = read();
   if (out && out->newest) {
     durable_ = std::max(durable_.value_or(out->newest->position), out->newest->position);
@@ -164,10 +159,9 @@ Result<SnapshotStore::LoadResult> SnapshotStore::load() {
 }
 
 Result<SnapshotStore::LoadResult> SnapshotStore::read() const {
-  auto files = list(false);
-  if (!files) return std::unexpected(std::move(files).error());
+  auto files = GANTRY_TRY(list(false));
   LoadResult out;
-  for (const File& file : *files) {
+  for (const File& file : files) {
     auto body = open_valid(file);
     if (body) {
       out.newest = Loaded{file.position, *std::move(body), file.path};

@@ -164,9 +164,7 @@ Result<void> StateMachine::apply_command(LogPosition record_end, const proto::Co
 Result<void> StateMachine::apply_put_topics(LogPosition record_end, const proto::Command& command) {
   std::vector<protocol::TopicConfig> configs;
   for (const proto::TopicConfig& in : command.put_topics().topics()) {
-    auto config = from_proto(in);
-    if (!config) return std::unexpected(std::move(config).error());
-    configs.push_back(*std::move(config));
+    configs.push_back(GANTRY_TRY(from_proto(in)));
   }
   // Members that do not know of begins must have equal tables.
   const LogPosition made_at = feature_level_ >= kTopicBeginsLevel ? record_end : LogPosition(0);
@@ -210,9 +208,7 @@ void StateMachine::apply_delete_topics(const proto::Command& command) {
 Result<void> StateMachine::apply_put_groups(const proto::Command& command) {
   std::vector<protocol::SubscriptionGroupConfig> configs;
   for (const proto::GroupConfig& in : command.put_groups().groups()) {
-    auto config = from_proto(in);
-    if (!config) return std::unexpected(std::move(config).error());
-    configs.push_back(*std::move(config));
+    configs.push_back(GANTRY_TRY(from_proto(in)));
   }
   std::vector<std::string> changed;
   for (protocol::SubscriptionGroupConfig& config : configs) {
@@ -360,19 +356,16 @@ void StateMachine::apply_unlock_queues(const proto::Command& command) {
 
 Result<void> StateMachine::apply_put_subscriptions(const proto::Command& command) {
   const proto::GroupSubscriptions& body = command.put_subscriptions().subscriptions();
-  auto subscriptions = from_proto(body);
-  if (!subscriptions) return std::unexpected(std::move(subscriptions).error());
+  auto subscriptions = GANTRY_TRY(from_proto(body));
   if (groups_.find(body.group()) == nullptr) return {};
-  subscriptions_.put(body.group(), *std::move(subscriptions));
+  subscriptions_.put(body.group(), std::move(subscriptions));
   return {};
 }
 
 Result<void> StateMachine::apply_pop(const proto::Command& command) {
   std::vector<PopStep> steps;
   for (const proto::PopStep& in : command.pop().steps()) {
-    auto step = from_proto(in);
-    if (!step) return std::unexpected(std::move(step).error());
-    steps.push_back(*std::move(step));
+    steps.push_back(GANTRY_TRY(from_proto(in)));
   }
   for (const PopStep& step : steps) {
     const auto& [group, topic, queue_id] = step.of;
@@ -390,16 +383,15 @@ Result<void> StateMachine::apply_pop(const proto::Command& command) {
 }
 
 Result<void> StateMachine::apply_put_request_mode(const proto::Command& command) {
-  auto mode = from_proto(command.put_request_mode().mode());
-  if (!mode) return std::unexpected(std::move(mode).error());
+  auto mode = GANTRY_TRY(from_proto(command.put_request_mode().mode()));
   const auto is_light = [this](std::string_view name) {
     return feature_level_ >= kLightModesLevel && protocol::is_valid_light_queue_name(name);
   };
-  if ((topics_.find(mode->topic) == nullptr && !is_light(mode->topic)) ||
-      (groups_.find(mode->consumer_group) == nullptr && !is_light(mode->consumer_group))) {
+  if ((topics_.find(mode.topic) == nullptr && !is_light(mode.topic)) ||
+      (groups_.find(mode.consumer_group) == nullptr && !is_light(mode.consumer_group))) {
     return {};
   }
-  request_modes_.modes[mode->topic].insert_or_assign(mode->consumer_group, *mode);
+  request_modes_.modes[mode.topic].insert_or_assign(mode.consumer_group, mode);
   return {};
 }
 
@@ -447,16 +439,14 @@ void StateMachine::apply_delete_lites(const proto::Command& command) {
 }
 
 Result<void> StateMachine::apply_change_user(const proto::Command& command) {
-  const auto change = from_proto(command.change_user());
-  if (!change) return std::unexpected(change.error());
-  users_.change(*change);
+  const auto change = GANTRY_TRY(from_proto(command.change_user()));
+  users_.change(change);
   return {};
 }
 
 Result<void> StateMachine::apply_change_rules(const proto::Command& command) {
-  const auto change = from_proto(command.change_rules());
-  if (!change) return std::unexpected(change.error());
-  users_.change(*change);
+  const auto change = GANTRY_TRY(from_proto(command.change_rules()));
+  users_.change(change);
   return {};
 }
 
@@ -482,28 +472,20 @@ Result<void> StateMachine::apply_import(LogPosition record_end, const proto::Com
 
   std::vector<protocol::TopicConfig> topics;
   for (const proto::TopicConfig& in : body.topics()) {
-    auto config = from_proto(in);
-    if (!config) return std::unexpected(std::move(config).error());
-    topics.push_back(*std::move(config));
+    topics.push_back(GANTRY_TRY(from_proto(in)));
   }
   std::vector<protocol::SubscriptionGroupConfig> groups;
   for (const proto::GroupConfig& in : body.groups()) {
-    auto config = from_proto(in);
-    if (!config) return std::unexpected(std::move(config).error());
-    groups.push_back(*std::move(config));
+    groups.push_back(GANTRY_TRY(from_proto(in)));
   }
   for (const proto::QueueOffsets& offsets : body.offsets()) GANTRY_TRY(check_parallel(offsets));
   std::vector<protocol::SetMessageRequestMode> modes;
   for (const proto::RequestMode& in : body.request_modes()) {
-    auto mode = from_proto(in);
-    if (!mode) return std::unexpected(std::move(mode).error());
-    modes.push_back(*std::move(mode));
+    modes.push_back(GANTRY_TRY(from_proto(in)));
   }
   std::vector<PopHeld> pops;
   for (const proto::PopWindow& in : body.pop_windows()) {
-    auto held = from_proto(in);
-    if (!held) return std::unexpected(std::move(held).error());
-    pops.push_back(*std::move(held));
+    pops.push_back(GANTRY_TRY(from_proto(in)));
   }
 
   if (body.part() == 0) begin_import(command);

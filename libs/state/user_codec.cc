@@ -27,9 +27,7 @@ Result<access::Resource> resource_of(const std::string& text) {
 
 Result<access::Rule> rule_from_proto(const proto::AccessRule& in) {
   access::Rule rule;
-  auto resource = resource_of(in.resource());
-  if (!resource) return std::unexpected(std::move(resource).error());
-  rule.resource = *std::move(resource);
+  rule.resource = GANTRY_TRY(resource_of(in.resource()));
   rule.actions = static_cast<access::Actions>(in.actions());
   rule.sources = {in.sources().begin(), in.sources().end()};
   rule.allows = !in.denies();
@@ -51,9 +49,7 @@ Result<access::User> from_proto(const proto::User& in) {
   access::User user{in.name(), in.password(), in.is_super(), !in.disabled(), {}};
   if (user.name.empty()) return make_error(ErrorCode::kCorrupt, "a user has no name");
   for (const proto::AccessRule& entry : in.rules()) {
-    auto rule = rule_from_proto(entry);
-    if (!rule) return std::unexpected(std::move(rule).error());
-    user.rules.push_back(*std::move(rule));
+    user.rules.push_back(GANTRY_TRY(rule_from_proto(entry)));
   }
   return user;
 }
@@ -90,14 +86,11 @@ Result<RulesChange> from_proto(const proto::ChangeRules& in) {
   RulesChange change{.user = in.user()};
   change.remove_all = in.remove_all();
   if (in.has_remove()) {
-    auto resource = resource_of(in.remove());
-    if (!resource) return std::unexpected(std::move(resource).error());
-    change.remove = RulesChange::Which{*std::move(resource), in.remove_default()};
+    auto resource = GANTRY_TRY(resource_of(in.remove()));
+    change.remove = RulesChange::Which{std::move(resource), in.remove_default()};
   }
   for (const proto::AccessRule& entry : in.put()) {
-    auto rule = rule_from_proto(entry);
-    if (!rule) return std::unexpected(std::move(rule).error());
-    change.put.push_back(*std::move(rule));
+    change.put.push_back(GANTRY_TRY(rule_from_proto(entry)));
   }
   return change;
 }

@@ -78,20 +78,18 @@ void limit_to_queue_ends(index::QueueStore& queues, state::ImportedState& import
 }  // namespace
 
 Result<state::ImportedState> read_apache_import(Parts& parts) {
-  auto read = state::read_apache_config(parts.files, parts.path("config"));
-  if (!read) return std::unexpected(read.error());
-  for (const std::string& note : read->notes) kLog.info("{}", note);
+  auto read = GANTRY_TRY(state::read_apache_config(parts.files, parts.path("config")));
+  for (const std::string& note : read.notes) kLog.info("{}", note);
   if (parts.files.exists(parts.path("config/users/CURRENT")).value_or(false)) {
     kLog.warn("to import the users of RocketMQ, run `gantry acl import {} --broker {}`",
               parts.config.store_path_root_dir, parts.config.broker_name);
   }
-  state::ImportedState import = std::move(read->state);
+  state::ImportedState import = std::move(read.state);
   limit_to_queue_ends(parts.queues, import);
   import.transactions = open_transactions(parts, import);
-  auto timers = read_apache_timers(parts);
-  if (!timers) return std::unexpected(timers.error());
-  import.timers_delivered = timers->delivered;
-  import.replaced_timers = std::move(timers->replaced);
+  auto timers = GANTRY_TRY(read_apache_timers(parts));
+  import.timers_delivered = timers.delivered;
+  import.replaced_timers = std::move(timers.replaced);
   import.pops = pops_open_at_apache(parts, import);
   kLog.info("importing RocketMQ's configuration topics={} groups={} offsets={}",
             import.topics.size(), import.groups.size(), import.offsets.size());

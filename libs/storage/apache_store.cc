@@ -22,9 +22,8 @@ constexpr int kQueueFileDepth = 2;  // consumequeue/TOPIC/QUEUE/FILE
 Result<bool> any_queue_file(io::FileSystem& files, const std::string& directory, int depth) {
   const auto there = files.exists(directory);
   if (!there || !*there) return there;
-  const auto entries = files.list(directory);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(files.list(directory));
+  for (const io::DirectoryEntry& entry : entries) {
     if (depth == 0 && !entry.is_directory) return true;
     if (depth == 0 || !entry.is_directory) continue;
     const auto found = any_queue_file(files, directory + "/" + entry.name, depth - 1);
@@ -44,9 +43,8 @@ Result<void> ApacheStore::mark_in_use() {
 
 Result<void> ApacheStore::mark_stopped() {
   // There is none if the disk was full at the start.
-  const auto marked = in_use();
-  if (!marked) return std::unexpected(marked.error());
-  if (!*marked) return {};
+  const auto marked = GANTRY_TRY(in_use());
+  if (!marked) return {};
   GANTRY_TRY(files_.remove(path("abort")));
   return files_.sync_directory(root_);
 }
@@ -54,17 +52,15 @@ Result<void> ApacheStore::mark_stopped() {
 Result<LogPosition> ApacheStore::replay_start(const replog::Log& log) const {
   const std::int64_t file_bytes = log.file_bytes();
   std::int64_t safe_ms = INT64_MAX;
-  const auto aborted = in_use();
-  if (!aborted) return std::unexpected(aborted.error());
-  if (*aborted) {
+  const auto aborted = GANTRY_TRY(in_use());
+  if (aborted) {
     safe_ms = std::min(checkpoint_time_ms(kLogTimeAt), checkpoint_time_ms(kQueuesTimeAt)) -
               kCheckpointSlackMs;
   }
   LogPosition start = log.files_end() - file_bytes;
   for (; start > log.begin(); start = start - file_bytes) {
     std::string head(protocol::kRecordBytesMin, '\0');
-    const auto n = log.peek(start, head);
-    if (!n) return std::unexpected(n.error());
+    GANTRY_TRY(log.peek(start, head));
     const auto magic = load_be<std::uint32_t>(head.data() + 4);
     if (magic != protocol::kRecordMagicV1 && magic != protocol::kRecordMagicV2) continue;
     const bool v6 = (load_be<std::int32_t>(head.data() + protocol::kSysFlagAt) &
@@ -76,12 +72,10 @@ Result<LogPosition> ApacheStore::replay_start(const replog::Log& log) const {
 
 Result<LogPosition> ApacheStore::queues_end(const replog::Log& log,
                                             LogPosition replay_start) const {
-  const auto there = any_queue_file(files_, path("consumequeue"), kQueueFileDepth);
-  if (!there) return std::unexpected(there.error());
-  if (!*there) return log.begin();
-  const auto aborted = in_use();
-  if (!aborted) return std::unexpected(aborted.error());
-  return *aborted ? replay_start : log.files_end();
+  const auto there = GANTRY_TRY(any_queue_file(files_, path("consumequeue"), kQueueFileDepth));
+  if (!there) return log.begin();
+  const auto aborted = GANTRY_TRY(in_use());
+  return aborted ? replay_start : log.files_end();
 }
 
 std::int64_t ApacheStore::checkpoint_time_ms(std::size_t at) const {

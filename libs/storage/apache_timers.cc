@@ -123,9 +123,8 @@ Result<void> leave_timers_to_apache(io::FileSystem& files, const std::string& st
                                     QueueOffset from, std::int64_t now_ms) {
   for (const char* name : {"timerlog", "timerwheel"}) {
     const std::string path = store_root + "/" + name;
-    const auto exists = files.exists(path);
-    if (!exists) return std::unexpected(exists.error());
-    if (*exists) GANTRY_TRY(files.remove_recursively(path));
+    const auto exists = GANTRY_TRY(files.exists(path));
+    if (exists) GANTRY_TRY(files.remove_recursively(path));
   }
   const protocol::TimerCheckpoint checkpoint{.next_ms = now_ms / kPrecisionMs * kPrecisionMs,
                                              .log_position = 0,
@@ -140,23 +139,22 @@ Result<void> leave_timers_to_apache(io::FileSystem& files, const std::string& st
 }
 
 Result<ApacheTimers> read_apache_timers(Parts& parts) {
-  const auto apache = read_progress(parts);
-  if (!apache) return std::unexpected(apache.error());
-  state::TimerKey delivered = apache->delivered;
-  for_each_record(parts, state::kTimerTopic, 0, apache->taken,
+  const auto apache = GANTRY_TRY(read_progress(parts));
+  state::TimerKey delivered = apache.delivered;
+  for_each_record(parts, state::kTimerTopic, 0, apache.taken,
                   [&](const protocol::RecordView& record) {
                     const std::int64_t out_ms = RecordFacts::of(record.properties).timer_out_ms;
                     if (out_ms > 0) delivered = std::min(delivered, last_before(out_ms));
                   });
-  return timers_behind(parts, delivered, *apache);
+  return timers_behind(parts, delivered, apache);
 }
 
 Result<void> index_apache_timers(Parts& parts, bool is_imported) {
-  const auto timers = is_imported ? timers_behind(parts, parts.state.timers().delivered())
-                                  : read_apache_timers(parts);
-  if (!timers) return std::unexpected(timers.error());
+  const auto timers =
+      GANTRY_TRY(is_imported ? timers_behind(parts, parts.state.timers().delivered())
+                             : read_apache_timers(parts));
   GANTRY_TRY(parts.timers.clear());
-  const std::vector<TimerEntry>& waiting = timers->waiting;
+  const std::vector<TimerEntry>& waiting = timers.waiting;
   for (const TimerEntry& timer : waiting) parts.timers.add(timer, timer.key.position + timer.size);
   if (const auto messages = std::ranges::count(waiting, false, &TimerEntry::recall); messages > 0) {
     kLog.info("taking over {} pending timer messages", messages);

@@ -73,21 +73,19 @@ Result<void> Applier::apply_internal(const protocol::RecordView& record, LogPosi
     case replog::InternalRecord::kCommand:
       return state.apply(end, record.body);
     case replog::InternalRecord::kTermStart: {
-      const auto start = replog::TermStart::decode(record.body);
-      if (!start) return std::unexpected(start.error());
+      const auto start = GANTRY_TRY(replog::TermStart::decode(record.body));
       const std::uint32_t flags =
-          start->flush_mode == replog::FlushMode::kSync ? state::kEpochSyncFlush : 0;
-      const LogPosition begin = replog::epochs_of(*start, record.position).back().start;
-      state.apply_term_start(end, {start->term, begin, flags}, start->apache_from,
-                             record.born_timestamp_ms, start->leader_uuid);
+          start.flush_mode == replog::FlushMode::kSync ? state::kEpochSyncFlush : 0;
+      const LogPosition begin = replog::epochs_of(start, record.position).back().start;
+      state.apply_term_start(end, {start.term, begin, flags}, start.apache_from,
+                             record.born_timestamp_ms, start.leader_uuid);
       return {};
     }
     case replog::InternalRecord::kOriginal:
       return end > queued_ ? parts_.dedup.add_original(record) : Result<void>();
     case replog::InternalRecord::kMembership: {
-      auto membership = raft::Membership::decode(record.body);
-      if (!membership) return std::unexpected(membership.error());
-      state.apply_membership({record.position, end, std::move(*membership)});
+      auto membership = GANTRY_TRY(raft::Membership::decode(record.body));
+      state.apply_membership({record.position, end, std::move(membership)});
       return {};
     }
   }

@@ -75,12 +75,8 @@ void Checkpoints::fix_position(Draft& draft) {
 Result<void> Checkpoints::gather_rest(Work& work, bool clean) {
   // All are written before any says what it wants synced: it says so once.
   GANTRY_TRY(parts_.timers.write_back());
-  auto dedup = parts_.dedup.files().begin_sync();
-  if (!dedup) return std::unexpected(dedup.error());
-  work.dedup = std::move(*dedup);
-  auto timers = parts_.timers.begin_sync();
-  if (!timers) return std::unexpected(timers.error());
-  work.timers = std::move(*timers);
+  work.dedup = GANTRY_TRY(parts_.dedup.files().begin_sync());
+  work.timers = GANTRY_TRY(parts_.timers.begin_sync());
   if (!clean) work.queues = parts_.queues.take_sync();  // the last one has them already
   replog::Log& log = *parts_.log;
   work.log = log.begin_sync();
@@ -198,9 +194,7 @@ Result<void> Checkpoints::take_last() {
   upkeep_.reset();  // finishes a running one
   Draft draft;
   Work& work = *draft.work;
-  auto queues = parts_.queues.begin_sync();
-  if (!queues) return std::unexpected(queues.error());
-  work.queues = std::move(*queues);
+  work.queues = GANTRY_TRY(parts_.queues.begin_sync());
   fix_position(draft);
   GANTRY_TRY(gather_rest(work, true));
   if (work.snapshot)

@@ -54,27 +54,24 @@ Result<void> DedupIndex::load(LogPosition log_begin, LogPosition log_applied, bo
 
 // Store time is not known yet, so ages count from the newest entry.
 Result<void> DedupIndex::fill_window(index::ConsumeQueue& queue) {
-  const auto newest = queue.at(queue.max() - 1);
-  if (!newest) return std::unexpected(newest.error());
-  const std::int64_t newest_ms = dedup_entry(*newest).store_ms(clock_.wall_ms());
+  const auto newest = GANTRY_TRY(queue.at(queue.max() - 1));
+  const std::int64_t newest_ms = dedup_entry(newest).store_ms(clock_.wall_ms());
   const QueueOffset lowest =
       std::max(queue.min(), queue.max() - static_cast<std::int64_t>(window_.capacity()));
   QueueOffset at = queue.max();
   while (at > lowest) {
     at = std::max(lowest, at - kDedupEntriesPerRead);
-    const auto entry = queue.at(at);
-    if (!entry) return std::unexpected(entry.error());
-    if (age_ms(dedup_entry(*entry), newest_ms) > 1000 * config_.dedup_window_s) break;
+    const auto entry = GANTRY_TRY(queue.at(at));
+    if (age_ms(dedup_entry(entry), newest_ms) > 1000 * config_.dedup_window_s) break;
   }
   std::vector<index::QueueEntry> entries(kDedupEntriesPerRead);
   while (true) {
-    const auto count = queue.read(at, entries);
-    if (!count) return std::unexpected(count.error());
-    if (*count == 0) return {};
-    for (const index::QueueEntry& entry : std::span(entries).first(*count)) {
+    const auto count = GANTRY_TRY(queue.read(at, entries));
+    if (count == 0) return {};
+    for (const index::QueueEntry& entry : std::span(entries).first(count)) {
       if (!entry.blank() && entry.size > 0) window_.add(dedup_entry(entry));
     }
-    at += static_cast<std::int64_t>(*count);
+    at += static_cast<std::int64_t>(count);
   }
 }
 
@@ -90,12 +87,11 @@ void DedupIndex::add(const protocol::RecordView& record, std::string_view digest
 }
 
 Result<void> DedupIndex::add_original(const protocol::RecordView& record) {
-  auto original = protocol::decode_record(record.body);
-  if (!original) return std::unexpected(original.error());
-  original->store_timestamp_ms = record.born_timestamp_ms;
-  original->position = record.position;
-  original->total_size = record.total_size;
-  add(*original, RecordFacts::of(original->properties).digest);
+  auto original = GANTRY_TRY(protocol::decode_record(record.body));
+  original.store_timestamp_ms = record.born_timestamp_ms;
+  original.position = record.position;
+  original.total_size = record.total_size;
+  add(original, RecordFacts::of(original.properties).digest);
   return {};
 }
 

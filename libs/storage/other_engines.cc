@@ -37,9 +37,8 @@ constexpr auto kSigns = std::to_array<Sign>({
 Result<std::string> find(io::FileSystem& files, const std::string& directory,
                          std::string_view pattern) {
   const std::string first(pattern.substr(0, pattern.find('/')));
-  const auto entries = files.list(directory);
-  if (!entries) return std::unexpected(entries.error());
-  for (const io::DirectoryEntry& entry : *entries) {
+  const auto entries = GANTRY_TRY(files.list(directory));
+  for (const io::DirectoryEntry& entry : entries) {
     if (::fnmatch(first.c_str(), entry.name.c_str(), 0) != 0) continue;
     std::string path = directory + '/' + entry.name;
     if (first == pattern) return path;
@@ -56,26 +55,23 @@ Result<std::vector<ForeignPart>> find_other_engines(io::FileSystem& files,
                                                     const std::string& root) {
   std::vector<ForeignPart> parts;
   for (const Sign& sign : kSigns) {
-    auto found = find(files, root, sign.pattern);
-    if (!found) return std::unexpected(found.error());
-    if (!found->empty()) parts.push_back({*std::move(found), sign.part, &sign == kSigns.data()});
+    auto found = GANTRY_TRY(find(files, root, sign.pattern));
+    if (!found.empty()) parts.push_back({std::move(found), sign.part, &sign == kSigns.data()});
   }
   return parts;
 }
 
 Result<void> refuse_other_engines(io::FileSystem& files, const std::string& root) {
-  const auto marker = find(files, root, kConversionMarker);
-  if (!marker) return std::unexpected(marker.error());
-  if (!marker->empty()) {
+  const auto marker = GANTRY_TRY(find(files, root, kConversionMarker));
+  if (!marker.empty()) {
     return make_error(ErrorCode::kUnsupported,
                       fmt::format("{} shows that the conversion of this store is not complete; run "
                                   "`gantry store convert` again",
-                                  *marker));
+                                  marker));
   }
-  const auto parts = find_other_engines(files, root);
-  if (!parts) return std::unexpected(parts.error());
-  if (parts->empty()) return {};
-  const ForeignPart& first = parts->front();
+  const auto parts = GANTRY_TRY(find_other_engines(files, root));
+  if (parts.empty()) return {};
+  const ForeignPart& first = parts.front();
   return make_error(
       ErrorCode::kUnsupported,
       fmt::format("{} shows that this store has {}, which Gantry does not read; {}give "

@@ -176,9 +176,8 @@ Result<void> QueueRepair::write(Target& target, index::ConsumeQueue& queue) {
     target.has_changed |= queue.min() != *target.first;
     GANTRY_TRY(queue.correct_min(*target.first));
   }
-  const auto changed = queue.overwrite(*target.first, target.entries);
-  if (!changed) return std::unexpected(changed.error());
-  target.has_changed |= *changed;
+  const auto changed = GANTRY_TRY(queue.overwrite(*target.first, target.entries));
+  target.has_changed |= changed;
   target.first = target.next();
   target.entries = std::vector<index::QueueEntry>();
   return {};

@@ -32,13 +32,12 @@ struct Found {
 };
 
 Result<void> load_snapshot(Parts& parts) {
-  auto loaded = parts.snapshots.load();
-  if (!loaded) return std::unexpected(loaded.error());
-  for (const auto& damaged : loaded->damaged) {
+  auto loaded = GANTRY_TRY(parts.snapshots.load());
+  for (const auto& damaged : loaded.damaged) {
     kLog.warn("state snapshot {} is corrupt and not used: {}", damaged.path, damaged.reason);
   }
-  if (loaded->newest) return parts.state.load_snapshot(loaded->newest->body);
-  if (!loaded->damaged.empty() && parts.log->begin().v > 0) {
+  if (loaded.newest) return parts.state.load_snapshot(loaded.newest->body);
+  if (!loaded.damaged.empty() && parts.log->begin().v > 0) {
     return make_error(ErrorCode::kCorrupt,
                       fmt::format("every state snapshot in {} is corrupt and the log before {} is "
                                   "gone: topics and offsets cannot be known; restore a snapshot",
@@ -116,14 +115,13 @@ Result<Found> look_without_checkpoint(const Parts& parts) {
   Found found;
   found.replay_from = log.begin();
   if (log.begin() == log.files_end()) return found;  // a new store
-  const auto start = parts.apache.replay_start(log);
-  if (!start) return std::unexpected(start.error());
-  found.queues_end = found.index_from = found.replay_from = *start;
+  const auto start = GANTRY_TRY(parts.apache.replay_start(log));
+  found.queues_end = found.index_from = found.replay_from = start;
   found.taken_over_now = true;
   found.from_apache = !log_is_ours(parts);
   if (found.from_apache) {
     kLog.info("taking over a store of Apache RocketMQ log_begin={} replay_from={}", log.begin().v,
-              start->v);
+              start.v);
   }
   return found;
 }
@@ -137,11 +135,11 @@ Result<Found> look(const Parts& parts) {
   // A store of ours whose checkpoint is gone, as the repair of damaged queues asks for, has all of
   // its queues made anew.
   const bool repaired = !checkpoint && !found->from_apache;
-  const auto left = repaired ? log.begin() : parts.apache.queues_end(log, found->queues_end);
-  if (!left) return std::unexpected(left.error());
-  found->queues_end = *left;
-  found->queues_whole = *left == log.files_end();
-  found->replay_from = std::min(found->replay_from, *left);
+  const auto left =
+      GANTRY_TRY(repaired ? log.begin() : parts.apache.queues_end(log, found->queues_end));
+  found->queues_end = left;
+  found->queues_whole = left == log.files_end();
+  found->replay_from = std::min(found->replay_from, left);
   return found;
 }
 
@@ -262,20 +260,18 @@ bool imported(const state::StateMachine& state, LogPosition apache_from) {
 Result<Recovered> recover(Parts& parts, Applier& applier) {
   GANTRY_TRY(load_snapshot(parts));
   GANTRY_TRY(check_installation(parts));
-  auto found = look(parts);
-  if (!found) return std::unexpected(found.error());
-  GANTRY_TRY(config::check_replica_settings(parts.config, origin_of(parts, *found)));
-  GANTRY_TRY(load_derived(parts, *found));
-  auto log = replay(parts, *found, applier);
-  if (!log) return std::unexpected(log.error());
-  GANTRY_TRY(follow_log_end(parts, *found, log->scan.end));
-  Recovered recovered{std::move(*log), found->from_apache, found->apache_from};
+  auto found = GANTRY_TRY(look(parts));
+  GANTRY_TRY(config::check_replica_settings(parts.config, origin_of(parts, found)));
+  GANTRY_TRY(load_derived(parts, found));
+  auto log = GANTRY_TRY(replay(parts, found, applier));
+  GANTRY_TRY(follow_log_end(parts, found, log.scan.end));
+  Recovered recovered{std::move(log), found.from_apache, found.apache_from};
   if (recovered.from_apache && imported(parts.state, recovered.apache_from)) {
     recovered.from_apache = false;
     recovered.apache_from = LogPosition(-1);
   }
   // Only now are the queues final. Every start repeats it until a checkpoint has synced the index.
-  if (found->from_apache) GANTRY_TRY(index_apache_timers(parts, !recovered.from_apache));
+  if (found.from_apache) GANTRY_TRY(index_apache_timers(parts, !recovered.from_apache));
   if (index::KeyIndex* index = parts.index.index()) {
     GANTRY_TRY(index->truncate(recovered.log.committed));
   }
@@ -283,7 +279,7 @@ Result<Recovered> recover(Parts& parts, Applier& applier) {
   parts.queues.reset_next();
   applier.end_replay();
   kLog.info("store opened records_replayed={} from={} end={}", recovered.log.scan.records,
-            found->replay_from.v, recovered.log.scan.end.v);
+            found.replay_from.v, recovered.log.scan.end.v);
   return recovered;
 }
 

@@ -31,9 +31,8 @@ Result<void> empty_standby(Parts& parts) {
   GANTRY_TRY(files.remove_recursively(parts.path("keyindex")));
   GANTRY_TRY(files.sync_directory(parts.config.store_path_root_dir));
   for (const std::string& directory : {parts.config.store_path_commit_log, parts.path("raft")}) {
-    const auto entries = files.list(directory);
-    if (!entries) return std::unexpected(entries.error());
-    for (const io::DirectoryEntry& entry : *entries) {
+    const auto entries = GANTRY_TRY(files.list(directory));
+    for (const io::DirectoryEntry& entry : entries) {
       const std::string& name = entry.name;
       const bool is_log_file =
           name.size() == 20 && name.find_first_not_of("0123456789") == std::string::npos;

@@ -37,9 +37,7 @@ Storage::Storage(runtime::Loop& shard, io::FileSystem& files, const config::Brok
 Result<void> Storage::open() {
   const config::BrokerConfig& config = parts_.config;
   GANTRY_TRY(io::create_directories_durably(parts_.files, config.store_path_root_dir));
-  auto lock = parts_.files.lock_directory(config.store_path_root_dir);
-  if (!lock) return std::unexpected(lock.error());
-  lock_ = std::move(*lock);
+  lock_ = GANTRY_TRY(parts_.files.lock_directory(config.store_path_root_dir));
   GANTRY_TRY(refuse_other_engines(parts_.files, config.store_path_root_dir));
 
   replog::LogOptions options = log_options(config);
@@ -48,9 +46,7 @@ Result<void> Storage::open() {
   GANTRY_TRY(parts_.log->open());
   GANTRY_TRY(prepare_site_role(parts_, options));
   found_begin_ = parts_.log->begin();
-  auto recovered = recover(parts_, applier_);
-  if (!recovered) return std::unexpected(recovered.error());
-  recovered_ = std::move(*recovered);
+  recovered_ = GANTRY_TRY(recover(parts_, applier_));
   return check_site_role(parts_, recovered_.log.memberships.current());
 }
 
@@ -62,9 +58,7 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   checkpoints_.start();
   std::optional<state::ImportedState> import;
   if (recovered_.from_apache) {
-    auto read = read_apache_import(parts_);
-    if (!read) return std::unexpected(read.error());
-    import = std::move(*read);
+    import = GANTRY_TRY(read_apache_import(parts_));
   }
   GANTRY_TRY(remember_being_alone(parts_, recovered_.log.memberships.current()));
   replog::ReplicaOptions options = replica_options(store_host);

@@ -93,11 +93,11 @@ Result<std::size_t> TimerIndex::read(std::int64_t slot, QueueOffset& at,
   if (queue == nullptr) return std::size_t{0};
   std::array<index::QueueEntry, 256> entries;
   at = std::max(at, queue->min());
-  const auto count = queue->read(at, {entries.data(), std::min(out.size(), entries.size())});
-  if (!count) return std::unexpected(count.error());
-  at += static_cast<std::int64_t>(*count);
-  for (std::size_t i = 0; i < *count; ++i) out[i] = timer_entry(entries[i]).value_or(TimerEntry{});
-  return *count;
+  const auto count =
+      GANTRY_TRY(queue->read(at, {entries.data(), std::min(out.size(), entries.size())}));
+  at += static_cast<std::int64_t>(count);
+  for (std::size_t i = 0; i < count; ++i) out[i] = timer_entry(entries[i]).value_or(TimerEntry{});
+  return count;
 }
 
 std::int64_t TimerIndex::entries() {

@@ -39,13 +39,12 @@ Result<void> for_each_queued_timer(StoreView& storage,
   if (queue == nullptr) return {};
   std::vector<index::QueueEntry> entries(4096);
   for (QueueOffset at = queue->min(); at < queue->max();) {
-    const auto count = queue->read(at, entries);
-    if (!count) return std::unexpected(count.error());
-    for (const index::QueueEntry& entry : std::span(entries).first(*count)) {
+    const auto count = GANTRY_TRY(queue->read(at, entries));
+    for (const index::QueueEntry& entry : std::span(entries).first(count)) {
       const auto timer = timer_of(storage, entry);
       if (timer && is_pending(*timer, storage.state().timers())) take(*timer);
     }
-    at += static_cast<std::int64_t>(*count);
+    at += static_cast<std::int64_t>(count);
   }
   return {};
 }

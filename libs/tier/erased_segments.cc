@@ -60,13 +60,12 @@ std::optional<LogPosition> erased_at(std::string_view name) {
 
 Result<std::vector<AbsentSegment>> find_absent(bucket::Bucket& bucket, const std::string& lineage,
                                                std::span<const state::Segment> segments) {
-  const auto objects = bucket.list("");
-  if (!objects) return std::unexpected(objects.error());
-  UploadSizes sizes = sizes_by_upload(*objects);
+  const auto objects = GANTRY_TRY(bucket.list(""));
+  UploadSizes sizes = sizes_by_upload(objects);
   std::map<std::pair<LogPosition, LogPosition>, state::Segment> rewrites;
   std::set<std::string> erased;
   const std::string erased_folder = fmt::format("{}/recovery/{}", lineage, kErasedFolder);
-  for (const auto& [name, bytes] : *objects) {
+  for (const auto& [name, bytes] : objects) {
     if (name.starts_with(erased_folder)) erased.insert(name.substr(name.rfind('_') + 1));
     const auto rewrite = name.starts_with(lineage + '/') ? marked_rewrite(name) : std::nullopt;
     if (!rewrite || sizes[rewrite->upload] != rewrite->stored_bytes) continue;

@@ -24,10 +24,9 @@ std::int64_t lease_ms(const Heartbeat::Time& now) {
 }
 
 Result<std::vector<std::string>> lineages_with_heartbeat(bucket::Bucket& bucket) {
-  const auto objects = bucket.list(std::string(kAliveFolder));
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects = GANTRY_TRY(bucket.list(std::string(kAliveFolder)));
   std::vector<std::string> lineages;
-  for (const bucket::Object& object : *objects) {
+  for (const bucket::Object& object : objects) {
     const std::string name = object.name.substr(kAliveFolder.size());
     if (!name.empty() && !name.contains('.')) lineages.push_back(name);  // not a temporary file
   }
@@ -38,9 +37,8 @@ Result<std::vector<std::string>> lineages_with_heartbeat(bucket::Bucket& bucket)
 Result<std::string> sign_of_life(bucket::Bucket& bucket, const std::string& lineage) {
   const auto beat = bucket.get(alive_object(lineage));
   if (!beat && beat.error().code != ErrorCode::kNotFound) return std::unexpected(beat.error());
-  const auto points = bucket.list(lineage + "/recovery/points/");
-  if (!points) return std::unexpected(points.error());
-  return beat.value_or("none ") + (points->empty() ? "" : points->back().name);
+  const auto points = GANTRY_TRY(bucket.list(lineage + "/recovery/points/"));
+  return beat.value_or("none ") + (points.empty() ? "" : points.back().name);
 }
 
 }  // namespace
@@ -71,11 +69,10 @@ Result<std::vector<std::string>> Heartbeat::running(bucket::Bucket& bucket,
                                                     const Time& now) {
   std::vector<std::string> found;
   for (const std::string& lineage : lineages) {
-    const auto sign = sign_of_life(bucket, lineage);
-    if (!sign) return std::unexpected(sign.error());
+    const auto sign = GANTRY_TRY(sign_of_life(bucket, lineage));
     Seen& seen = seen_[lineage];
-    if (seen.content != *sign) seen = {*sign, now.steady_ms};
-    const std::int64_t lease = leading_number(*sign, lease_ms(now));
+    if (seen.content != sign) seen = {sign, now.steady_ms};
+    const std::int64_t lease = leading_number(sign, lease_ms(now));
     if (now.steady_ms - seen.since_ms < std::clamp(lease, kLeaseMsMin, kLeaseMsMax))
       found.push_back(lineage);
   }
@@ -87,23 +84,21 @@ Result<void> Heartbeat::take_over(bucket::Bucket& bucket, const Claim& claim,
                                   const std::string& owner, const Time& now,
                                   DeletionRights& rights) {
   const std::string& own = claim.lineages.back();
-  auto others = lineages_with_heartbeat(bucket);
-  if (!others) return std::unexpected(others.error());
-  std::erase_if(*others,
+  auto others = GANTRY_TRY(lineages_with_heartbeat(bucket));
+  std::erase_if(others,
                 [&](const std::string& lineage) { return lineage == own || lineage == owner; });
-  others->push_back(owner);
-  const auto alive = running(bucket, *others, now);
-  if (!alive) return std::unexpected(alive.error());
-  if (!alive->empty()) {
+  others.push_back(owner);
+  const auto alive = GANTRY_TRY(running(bucket, others, now));
+  if (!alive.empty()) {
     rights.remark = fmt::format("it takes the prefix over when the heartbeat of {} has stopped",
-                                fmt::join(*alive, " and "));
+                                fmt::join(alive, " and "));
     return {};
   }
   const Takeover takeover{now.wall_ms, {claim.lineages.begin(), claim.lineages.end() - 1}};
   GANTRY_TRY(takeover.write(bucket, own));
   GANTRY_TRY(write_owner(bucket, own));
   kLog.warn("this broker set has taken tierPlace over from the lineage {}", owner);
-  for (const std::string& lineage : *others) GANTRY_TRY(bucket.remove(alive_object(lineage)));
+  for (const std::string& lineage : others) GANTRY_TRY(bucket.remove(alive_object(lineage)));
   return {};
 }
 
@@ -117,27 +112,24 @@ Result<void> Heartbeat::watch_former(bucket::Bucket& bucket, const Claim& claim,
     takeover = Takeover{now.wall_ms, {claim.lineages.begin(), claim.lineages.end() - 1}};
     GANTRY_TRY(takeover->write(bucket, own));
   }
-  auto former = lineages_with_heartbeat(bucket);
-  if (!former) return std::unexpected(former.error());
-  std::erase_if(*former, [&](const std::string& lineage) {
+  auto former = GANTRY_TRY(lineages_with_heartbeat(bucket));
+  std::erase_if(former, [&](const std::string& lineage) {
     return std::ranges::count(takeover->former, lineage) == 0;
   });
-  const auto alive = running(bucket, *former, now);
-  if (!alive) return std::unexpected(alive.error());
-  if (!alive->empty()) {
-    rights.remark = fmt::format("the former owner {} is running again, so its objects are kept",
-                                alive->front());
+  const auto alive = GANTRY_TRY(running(bucket, former, now));
+  if (!alive.empty()) {
+    rights.remark =
+        fmt::format("the former owner {} is running again, so its objects are kept", alive.front());
     return {};
   }
-  for (const std::string& lineage : *former) GANTRY_TRY(bucket.remove(alive_object(lineage)));
+  for (const std::string& lineage : former) GANTRY_TRY(bucket.remove(alive_object(lineage)));
   rights.inherited_since_ms = takeover->at_ms;
   return {};
 }
 
 Result<DeletionRights> Heartbeat::beat(bucket::Bucket& bucket, const Claim& claim,
                                        const Time& now) {
-  const auto standing = find_standing(bucket, claim);
-  if (!standing) return std::unexpected(standing.error());
+  const auto standing = GANTRY_TRY(find_standing(bucket, claim));
   GANTRY_TRY(look_for_twin(bucket, claim.lineages.back(), now));
   DeletionRights rights;
   // A full bucket refuses writes, and only deletions help.
@@ -145,7 +137,7 @@ Result<DeletionRights> Heartbeat::beat(bucket::Bucket& bucket, const Claim& clai
     if (!done) rights.error = numbered(Cause::kBucketFails, done.error().message);
   };
   report(write(bucket, claim.lineages.back(), now));
-  GANTRY_TRY(standing->check_may_write());
+  GANTRY_TRY(standing.check_may_write());
   if (overwrites_ >= kOverwritesOfTwin) {
     rights.error = numbered(
         Cause::kForeignBucket,
@@ -153,15 +145,14 @@ Result<DeletionRights> Heartbeat::beat(bucket::Bucket& bucket, const Claim& clai
   }
   if (overwrites_ > 0) return rights;
   rights.own = true;
-  if (standing->role == Standing::Role::kOwner) {
+  if (standing.role == Standing::Role::kOwner) {
     if (claim.lineages.size() > 1) report(watch_former(bucket, claim, now, rights));
     return rights;
   }
-  if (std::ranges::count(claim.replaced, standing->owner) > 0) {
-    report(take_over(bucket, claim, standing->owner, now, rights));
+  if (std::ranges::count(claim.replaced, standing.owner) > 0) {
+    report(take_over(bucket, claim, standing.owner, now, rights));
   } else {
-    rights.remark =
-        fmt::format("it is a copy, and the lineage {} owns the prefix", standing->owner);
+    rights.remark = fmt::format("it is a copy, and the lineage {} owns the prefix", standing.owner);
     if (!claim.replaced.empty())
       rights.remark += "; it takes over only from its original, " + claim.replaced.front();
   }

@@ -30,42 +30,40 @@ std::span<const state::Segment> History::segments_of(std::string_view topic) con
 
 Found<History::QueuePointer> History::queue_in(const state::Segment& segment,
                                                std::string_view topic, std::int32_t queue_id) {
-  const auto root = get<Root>(root_piece(segment));
-  if (!root) return std::unexpected(root.error());
+  const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
   const QueueKey key{topic, queue_id};
-  const Fence* const fence = page_for((*root)->directory, key, key_of_fence);
+  const Fence* const fence = page_for(root->directory, key, key_of_fence);
   if (fence == nullptr) return nullptr;
-  const auto page = get<DirectoryPage>(page_piece(segment, *fence, Piece::Kind::kDirectory));
-  if (!page) return std::unexpected(page.error());
-  const auto queue = std::ranges::lower_bound((*page)->queues, key, {}, key_of_queue);
-  if (queue == (*page)->queues.end() || key_of_queue(*queue) != key) return nullptr;
-  return QueuePointer(*page, &*queue);
+  const auto page =
+      GANTRY_TRY(get<DirectoryPage>(page_piece(segment, *fence, Piece::Kind::kDirectory)));
+  const auto queue = std::ranges::lower_bound(page->queues, key, {}, key_of_queue);
+  if (queue == page->queues.end() || key_of_queue(*queue) != key) return nullptr;
+  return QueuePointer(page, &*queue);
 }
 
 Found<History::QueuePointer> History::queue_numbered(const state::Segment& segment,
                                                      const Root& root, std::int64_t number) {
   const Fence* const fence = page_for(root.directory, number, &Fence::number);
   if (fence == nullptr) return nullptr;
-  const auto page = get<DirectoryPage>(page_piece(segment, *fence, Piece::Kind::kDirectory));
-  if (!page) return std::unexpected(page.error());
+  const auto page =
+      GANTRY_TRY(get<DirectoryPage>(page_piece(segment, *fence, Piece::Kind::kDirectory)));
   const auto index = static_cast<std::size_t>(number - fence->number);
-  return index < (*page)->queues.size() ? QueuePointer(*page, &(*page)->queues[index]) : nullptr;
+  return index < page->queues.size() ? QueuePointer(page, &page->queues[index]) : nullptr;
 }
 
 Found<std::vector<History::QueuePointer>> History::queues_of(const state::Segment& segment,
                                                              std::string_view topic) {
-  const auto root = get<Root>(root_piece(segment));
-  if (!root) return std::unexpected(root.error());
-  const std::vector<Fence>& fences = (*root)->directory;
+  const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
+  const std::vector<Fence>& fences = root->directory;
   const Fence* const first = page_for(fences, QueueKey{topic, 0}, key_of_fence);
   std::vector<QueuePointer> queues;
   for (const Fence& fence : std::span(fences).subspan(
            first == nullptr ? 0 : static_cast<std::size_t>(first - fences.data()))) {
     if (fence.topic > topic) break;
-    const auto page = get<DirectoryPage>(page_piece(segment, fence, Piece::Kind::kDirectory));
-    if (!page) return std::unexpected(page.error());
-    for (const QueueBlocks& queue : (*page)->queues) {
-      if (queue.topic == topic) queues.emplace_back(*page, &queue);
+    const auto page =
+        GANTRY_TRY(get<DirectoryPage>(page_piece(segment, fence, Piece::Kind::kDirectory)));
+    for (const QueueBlocks& queue : page->queues) {
+      if (queue.topic == topic) queues.emplace_back(page, &queue);
     }
   }
   return queues;
@@ -105,24 +103,22 @@ Found<History::Located> History::locate(std::string_view topic, std::int32_t que
 
 Found<History::Next> History::next(std::string_view topic, std::int32_t queue_id,
                                    QueueOffset offset, std::int64_t tag_bits) {
-  const auto at = locate(topic, queue_id, offset);
-  if (!at) return std::unexpected(at.error());
-  if (at->segment == nullptr) return Next{QueueOffset(INT64_MAX), {}};
+  const auto at = GANTRY_TRY(locate(topic, queue_id, offset));
+  if (at.segment == nullptr) return Next{QueueOffset(INT64_MAX), {}};
   auto wanted =
-      at->blocks | std::views::filter([&](const Block& b) { return (b.tag_bits & tag_bits) != 0; });
-  if (wanted.empty()) return Next{at->queue->end, {}};
+      at.blocks | std::views::filter([&](const Block& b) { return (b.tag_bits & tag_bits) != 0; });
+  if (wanted.empty()) return Next{at.queue->end, {}};
   const Block& block = wanted.front();
   if (block.first.offset > offset) return Next{block.first.offset, {}};
 
-  Piece piece = block_piece(*at->segment, block);
-  const auto records = get<Records>(piece);
-  if (!records) return std::unexpected(records.error());
-  const auto& entries = (*records)->entries;
+  Piece piece = block_piece(*at.segment, block);
+  const auto records = GANTRY_TRY(get<Records>(piece));
+  const auto& entries = records->entries;
   const auto entry = std::ranges::partition_point(
       entries, [&](const Records::Entry& e) { return e.place.offset < offset; });
   if (entry == entries.end()) return Next{block.last.offset + 1, {}};
   return Next{entry->place.offset,
-              {*records, static_cast<std::size_t>(entry - entries.begin())},
+              {records, static_cast<std::size_t>(entry - entries.begin())},
               std::move(piece)};
 }
 
@@ -161,26 +157,24 @@ Found<std::optional<MessagePlace>> History::first_in(
     const state::Segment& segment, const Block& block,
     const std::function<bool(const MessagePlace&)>& fits) {
   if (fits(block.first)) return block.first;
-  const auto records = get<Records>(block_piece(segment, block));
-  if (!records) return std::unexpected(records.error());
-  const auto entry = std::ranges::find_if((*records)->entries, fits, &Records::Entry::place);
-  return entry == (*records)->entries.end() ? block.last : entry->place;
+  const auto records = GANTRY_TRY(get<Records>(block_piece(segment, block)));
+  const auto entry = std::ranges::find_if(records->entries, fits, &Records::Entry::place);
+  return entry == records->entries.end() ? block.last : entry->place;
 }
 
 Found<std::optional<MessagePlace>> History::message_from(std::string_view topic,
                                                          std::int32_t queue_id,
                                                          QueueOffset offset) {
   while (true) {
-    const auto at = locate(topic, queue_id, offset);
-    if (!at) return std::unexpected(at.error());
-    if (at->segment == nullptr) return std::nullopt;
-    if (at->blocks.empty()) {
-      offset = at->queue->end;
+    const auto at = GANTRY_TRY(locate(topic, queue_id, offset));
+    if (at.segment == nullptr) return std::nullopt;
+    if (at.blocks.empty()) {
+      offset = at.queue->end;
       continue;
     }
-    const Block& block = at->blocks.front();
+    const Block& block = at.blocks.front();
     if (block.last.offset == offset) return block.last;
-    return first_in(*at->segment, block, [&](const MessagePlace& m) { return m.offset >= offset; });
+    return first_in(*at.segment, block, [&](const MessagePlace& m) { return m.offset >= offset; });
   }
 }
 
@@ -203,57 +197,50 @@ Found<std::optional<MessagePlace>> History::first_past(std::string_view topic,
   const auto segment = std::ranges::partition_point(
       segments, [&](const state::Segment& s) { return !is_past(s.to - 1, s.last_ms); });
   if (segment == segments.end()) return std::nullopt;
-  const auto queue = queue_in(*segment, topic, queue_id);
-  if (!queue) return std::unexpected(queue.error());
-  if (*queue == nullptr) {  // it has no retained message up to there
+  const auto queue = GANTRY_TRY(queue_in(*segment, topic, queue_id));
+  if (queue == nullptr) {  // it has no retained message up to there
     const state::TopicStart* const start = state_.topics().start(topic);
     return message_from(topic, queue_id,
                         start == nullptr ? QueueOffset(0) : start->offset(queue_id));
   }
   const auto fits = [&](const MessagePlace& m) { return is_past(m.position, m.store_ms); };
-  const auto block = std::ranges::find_if((*queue)->blocks, fits, &Block::last);
-  if (block == (*queue)->blocks.end()) return message_from(topic, queue_id, (*queue)->end);
+  const auto block = std::ranges::find_if(queue->blocks, fits, &Block::last);
+  if (block == queue->blocks.end()) return message_from(topic, queue_id, queue->end);
   return first_in(*segment, *block, fits);
 }
 
 Found<StoredRecord> History::record_at(LogPosition position) {
   const state::Segment* const segment = state_.tier().segment_at(position);
   if (segment == nullptr) return StoredRecord{};
-  const auto root = get<Root>(root_piece(*segment));
-  if (!root) return std::unexpected(root.error());
-  const Fence* const fence = page_for((*root)->positions, position.v, &Fence::key);
+  const auto root = GANTRY_TRY(get<Root>(root_piece(*segment)));
+  const Fence* const fence = page_for(root->positions, position.v, &Fence::key);
   if (fence == nullptr) return StoredRecord{};
-  const auto page = get<PairPage>(page_piece(*segment, *fence, Piece::Kind::kPairs));
-  if (!page) return std::unexpected(page.error());
-  const auto pair = std::ranges::lower_bound((*page)->pairs, position.v, {}, &Pair::key);
-  if (pair == (*page)->pairs.end() || pair->key != position.v) return StoredRecord{};
+  const auto page = GANTRY_TRY(get<PairPage>(page_piece(*segment, *fence, Piece::Kind::kPairs)));
+  const auto pair = std::ranges::lower_bound(page->pairs, position.v, {}, &Pair::key);
+  if (pair == page->pairs.end() || pair->key != position.v) return StoredRecord{};
 
-  const auto queue = queue_numbered(*segment, **root, pair->value);
-  if (!queue) return std::unexpected(queue.error());
-  if (*queue == nullptr) return StoredRecord{};
+  const auto queue = GANTRY_TRY(queue_numbered(*segment, *root, pair->value));
+  if (queue == nullptr) return StoredRecord{};
   const auto block = std::ranges::partition_point(
-      (*queue)->blocks, [&](const Block& b) { return b.last.position < position; });
-  if (block == (*queue)->blocks.end()) return StoredRecord{};
-  const auto records = get<Records>(block_piece(*segment, *block));
-  if (!records) return std::unexpected(records.error());
-  const auto& entries = (*records)->entries;
+      queue->blocks, [&](const Block& b) { return b.last.position < position; });
+  if (block == queue->blocks.end()) return StoredRecord{};
+  const auto records = GANTRY_TRY(get<Records>(block_piece(*segment, *block)));
+  const auto& entries = records->entries;
   const auto entry = std::ranges::partition_point(
       entries, [&](const Records::Entry& e) { return e.place.position < position; });
   if (entry == entries.end() || entry->place.position != position) return StoredRecord{};
-  return StoredRecord{*records, static_cast<std::size_t>(entry - entries.begin())};
+  return StoredRecord{records, static_cast<std::size_t>(entry - entries.begin())};
 }
 
 Found<StoredRecord> History::last_with_key(const state::Segment& segment, std::int64_t hash,
                                            LogPosition from, LogPosition below) {
-  const auto root = get<Root>(root_piece(segment));
-  if (!root) return std::unexpected(root.error());
-  const std::vector<Fence>& fences = (*root)->keys;
+  const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
+  const std::vector<Fence>& fences = root->keys;
   for (auto fence = std::ranges::upper_bound(fences, hash, {}, &Fence::key);
        fence != fences.begin();) {
-    const auto page = get<PairPage>(page_piece(segment, *--fence, Piece::Kind::kPairs));
-    if (!page) return std::unexpected(page.error());
-    const auto behind = std::ranges::lower_bound((*page)->pairs, Pair{hash, below.v});
-    if (behind == (*page)->pairs.begin()) {
+    const auto page = GANTRY_TRY(get<PairPage>(page_piece(segment, *--fence, Piece::Kind::kPairs)));
+    const auto behind = std::ranges::lower_bound(page->pairs, Pair{hash, below.v});
+    if (behind == page->pairs.begin()) {
       if (fence->key == hash) continue;
       break;
     }

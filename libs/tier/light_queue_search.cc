@@ -24,12 +24,11 @@ Found<std::optional<state::LiteTopic::Place>> find_light_message(History& histor
   for (const state::Segment& segment :
        history.state().tier().segments_from(from) | std::views::reverse) {
     while (below > std::max(from, segment.from)) {
-      const auto record = history.last_with_key(segment, key, from, below);
-      if (!record) return std::unexpected(record.error());
-      below = record->block ? record->entry().place.position : segment.from;
-      if (!record->block) break;
+      const auto record = GANTRY_TRY(history.last_with_key(segment, key, from, below));
+      below = record.block ? record.entry().place.position : segment.from;
+      if (!record.block) break;
       const auto entry =
-          protocol::light_queue_entry(protocol::decode_record(record->bytes())->properties, queue);
+          protocol::light_queue_entry(protocol::decode_record(record.bytes())->properties, queue);
       if (entry && entry->offset <= offset) return state::LiteTopic::Place{entry->offset, below};
     }
   }

@@ -41,12 +41,12 @@ Found<void> MessageSearch::search_keys(History& history, const state::Segment& s
   const std::int64_t hash = index::key_hash(query_.topic, query_.word);
   const LogPosition retained_from = history.state().topics().retained_from(query_.topic);
   while (positions_.size() < query_.max) {
-    const auto record = history.last_with_key(segment, hash, retained_from, query_.below);
-    if (!record) return std::unexpected(record.error());
-    if (!record->block) break;
-    const MessagePlace& place = record->entry().place;
+    const auto record =
+        GANTRY_TRY(history.last_with_key(segment, hash, retained_from, query_.below));
+    if (!record.block) break;
+    const MessagePlace& place = record.entry().place;
     if (is_wanted(place, retained_from) &&
-        protocol::decode_record(record->bytes())->topic == query_.topic) {
+        protocol::decode_record(record.bytes())->topic == query_.topic) {
       positions_.push_back(place.position);
     }
     query_.below = place.position;
@@ -55,12 +55,11 @@ Found<void> MessageSearch::search_keys(History& history, const state::Segment& s
 }
 
 Found<void> MessageSearch::search_tags(History& history, const state::Segment& segment) {
-  const auto queues = history.queues_of(segment, query_.topic);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(history.queues_of(segment, query_.topic));
   const LogPosition retained_from = history.state().topics().retained_from(query_.topic);
   const std::int64_t bit = tag_bit(protocol::tags_code(query_.word));
   std::vector<const Block*> blocks;
-  for (const History::QueuePointer& queue : *queues) {
+  for (const History::QueuePointer& queue : queues) {
     for (const Block& block : queue->blocks) {
       if ((block.tag_bits & bit) != 0 && block.last.position < blocks_below_ &&
           block.first.position < query_.below && block.last.position >= retained_from &&
@@ -75,10 +74,9 @@ Found<void> MessageSearch::search_tags(History& history, const state::Segment& s
     if (candidates_.size() == wanted && block->last.position < candidates_.back()) break;
     is_cut_short_ = blocks_ == kBlocksMax;
     if (is_cut_short_) break;
-    const auto records = history.get<Records>(block_piece(segment, *block));
-    if (!records) return std::unexpected(records.error());
-    for (const Records::Entry& entry : (*records)->entries) {
-      const auto record = protocol::decode_record((*records)->record(entry));
+    const auto records = GANTRY_TRY(history.get<Records>(block_piece(segment, *block)));
+    for (const Records::Entry& entry : records->entries) {
+      const auto record = protocol::decode_record(records->record(entry));
       if (is_wanted(entry.place, retained_from) &&
           protocol::find_property(record->properties, protocol::property::kTags) == query_.word) {
         candidates_.push_back(entry.place.position);

@@ -66,9 +66,8 @@ Result<lineage::Relation> relate_to_owner(bucket::Bucket& bucket, const Claim& c
   };
   std::vector<std::string> owners;
   if (std::ranges::count(claim.lineages, owner) == 0) {
-    auto takeover = Takeover::read(bucket, owner);
-    if (!takeover) return std::unexpected(takeover.error());
-    owners = std::move(takeover->former);
+    auto takeover = GANTRY_TRY(Takeover::read(bucket, owner));
+    owners = std::move(takeover.former);
   }
   owners.push_back(owner);
   const lineage::Relation relation =
@@ -93,26 +92,23 @@ Result<Standing> find_standing(bucket::Bucket& bucket, const Claim& claim) {
   if (!owner) GANTRY_TRY(write_owner(bucket, own));
   if (!owner || *owner == own) return Standing{kOwner, own};
   if (claim.has_segments && !claim.own_upload.empty()) {
-    const auto exists = bucket.has(index_object(claim.own_upload));
-    if (!exists) return std::unexpected(exists.error());
-    if (!*exists) {
+    const auto exists = GANTRY_TRY(bucket.has(index_object(claim.own_upload)));
+    if (!exists) {
       return make_error(ErrorCode::kConflict, Cause::kForeignBucket,
                         fmt::format("tierPlace belongs to another broker set of this name, and "
                                     "lacks this one's segment {}",
                                     claim.own_upload));
     }
   }
-  const auto relation = relate_to_owner(bucket, claim, *owner);
-  if (!relation) return std::unexpected(relation.error());
-  const bool is_replaced = relation->kind == lineage::Relation::Kind::kPrecedes;
+  const auto relation = GANTRY_TRY(relate_to_owner(bucket, claim, *owner));
+  const bool is_replaced = relation.kind == lineage::Relation::Kind::kPrecedes;
   return Standing{is_replaced ? kReplaced : kCopy, *owner};
 }
 
 Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim) {
-  const auto standing = find_standing(bucket, claim);
-  if (!standing) return std::unexpected(standing.error());
-  GANTRY_TRY(standing->check_may_write());
-  return standing->role == Standing::Role::kOwner;
+  const auto standing = GANTRY_TRY(find_standing(bucket, claim));
+  GANTRY_TRY(standing.check_may_write());
+  return standing.role == Standing::Role::kOwner;
 }
 
 }  // namespace gantry::tier

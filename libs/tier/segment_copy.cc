@@ -25,25 +25,23 @@ Result<std::string_view> verified_piece(const std::string& name, std::string_vie
 }
 
 Result<Content> decode_in(std::string_view index, const Piece& piece) {
-  const auto stored = verified_piece(piece.object, index, piece.extent);
-  if (!stored) return std::unexpected(stored.error());
-  return decode_piece(piece, *stored);
+  const auto stored = GANTRY_TRY(verified_piece(piece.object, index, piece.extent));
+  return decode_piece(piece, stored);
 }
 
 using ExtentsByPart = std::map<std::int64_t, std::vector<Extent>>;
 Result<ExtentsByPart> extents_by_part(const state::Segment& segment, std::string_view index) {
-  const auto content = decode_in(index, root_piece(segment));
-  if (!content) return std::unexpected(content.error());
-  const Root& root = std::get<Root>(*content);
+  const auto content = GANTRY_TRY(decode_in(index, root_piece(segment)));
+  const Root& root = std::get<Root>(content);
   for (const auto* const table : {&root.positions, &root.keys}) {
     for (const Fence& fence : *table)
       GANTRY_TRY(verified_piece(index_object(segment.upload), index, fence.extent));
   }
   ExtentsByPart parts;
   for (const Fence& fence : root.directory) {
-    const auto page = decode_in(index, page_piece(segment, fence, Piece::Kind::kDirectory));
-    if (!page) return std::unexpected(page.error());
-    for (const QueueBlocks& queue : std::get<DirectoryPage>(*page).queues) {
+    const auto page =
+        GANTRY_TRY(decode_in(index, page_piece(segment, fence, Piece::Kind::kDirectory)));
+    for (const QueueBlocks& queue : std::get<DirectoryPage>(page).queues) {
       for (const Block& block : queue.blocks) parts[block.part].push_back(block.extent);
     }
   }
@@ -54,19 +52,17 @@ Result<ExtentsByPart> extents_by_part(const state::Segment& segment, std::string
 
 Result<void> copy_segment(const ReadRange& read, const state::Segment& segment, bucket::Bucket& to,
                           const std::string& upload) {
-  const auto index = read(index_object(segment.upload), 0, segment.root_at + segment.root_bytes);
-  if (!index) return std::unexpected(index.error());
-  const auto parts = extents_by_part(segment, *index);
-  if (!parts) return std::unexpected(parts.error());
-  for (const auto& [number, extents] : *parts) {
+  const auto index =
+      GANTRY_TRY(read(index_object(segment.upload), 0, segment.root_at + segment.root_bytes));
+  const auto parts = GANTRY_TRY(extents_by_part(segment, index));
+  for (const auto& [number, extents] : parts) {
     const std::string name = part_object(segment.upload, number);
     const Extent last = std::ranges::max(extents, {}, &Extent::at);
-    const auto part = read(name, 0, last.at + last.bytes);
-    if (!part) return std::unexpected(part.error());
-    for (const Extent& extent : extents) GANTRY_TRY(verified_piece(name, *part, extent));
-    GANTRY_TRY(to.put(part_object(upload, number), *part));
+    const auto part = GANTRY_TRY(read(name, 0, last.at + last.bytes));
+    for (const Extent& extent : extents) GANTRY_TRY(verified_piece(name, part, extent));
+    GANTRY_TRY(to.put(part_object(upload, number), part));
   }
-  return to.put(index_object(upload), *index);
+  return to.put(index_object(upload), index);
 }
 
 UploadSizes sizes_by_upload(const std::vector<bucket::Object>& objects) {

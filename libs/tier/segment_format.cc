@@ -160,12 +160,11 @@ Result<Content> decoded_records(std::string plain) {
   Records records{std::move(plain), {}};
   std::string_view rest = records.bytes;
   do {
-    const auto record = protocol::decode_record(rest);
-    if (!record) return std::unexpected(record.error());
-    records.entries.push_back({{record->queue_offset, record->position, record->store_timestamp_ms},
+    const auto record = GANTRY_TRY(protocol::decode_record(rest));
+    records.entries.push_back({{record.queue_offset, record.position, record.store_timestamp_ms},
                                records.bytes.size() - rest.size(),
-                               record->total_size});
-    rest.remove_prefix(record->total_size);
+                               record.total_size});
+    rest.remove_prefix(record.total_size);
   } while (!rest.empty());
   return Content(std::move(records));
 }

@@ -16,13 +16,11 @@ constexpr std::int64_t kDownloadBytes = 4 << 20;
 
 Result<std::vector<QueueBlocks>> read_directory(bucket::Bucket& bucket,
                                                 const state::Segment& segment) {
-  const auto root = read_piece(bucket, root_piece(segment));
-  if (!root) return std::unexpected(root.error());
+  const auto root = GANTRY_TRY(read_piece(bucket, root_piece(segment)));
   std::vector<QueueBlocks> queues;
-  for (const Fence& fence : std::get<Root>(*root).directory) {
-    auto page = read_piece(bucket, page_piece(segment, fence, Piece::Kind::kDirectory));
-    if (!page) return std::unexpected(std::move(page).error());
-    std::ranges::move(std::get<DirectoryPage>(*page).queues, std::back_inserter(queues));
+  for (const Fence& fence : std::get<Root>(root).directory) {
+    auto page = GANTRY_TRY(read_piece(bucket, page_piece(segment, fence, Piece::Kind::kDirectory)));
+    std::ranges::move(std::get<DirectoryPage>(page).queues, std::back_inserter(queues));
   }
   return queues;
 }
@@ -48,17 +46,15 @@ Result<void> read_blocks(
            bytes_through(end) <= kDownloadBytes && bytes_through(end) > bytes_through(end - 1)) {
       ++end;
     }
-    const auto stored = download(bucket, part_object(segment.upload, first.part), first.extent.at,
-                                 bytes_through(end - 1));
-    if (!stored) return std::unexpected(stored.error());
+    const auto stored = GANTRY_TRY(download(bucket, part_object(segment.upload, first.part),
+                                            first.extent.at, bytes_through(end - 1)));
     for (; next < end; ++next) {
       const Piece piece = block_piece(segment, *blocks[next].block);
-      const auto content =
-          decode_piece(piece, std::string_view(*stored).substr(
+      const auto content = GANTRY_TRY(
+          decode_piece(piece, std::string_view(stored).substr(
                                   static_cast<std::size_t>(piece.extent.at - first.extent.at),
-                                  static_cast<std::size_t>(piece.extent.bytes)));
-      if (!content) return std::unexpected(content.error());
-      GANTRY_TRY(take(*blocks[next].queue, std::get<Records>(*content)));
+                                  static_cast<std::size_t>(piece.extent.bytes))));
+      GANTRY_TRY(take(*blocks[next].queue, std::get<Records>(content)));
     }
   }
   return {};
@@ -85,32 +81,30 @@ Result<std::string> download(bucket::Bucket& bucket, const std::string& object, 
 }
 
 Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece) {
-  const auto stored = download(bucket, piece.object, piece.extent.at, piece.extent.bytes);
-  if (!stored) return std::unexpected(stored.error());
-  return decode_piece(piece, *stored);
+  const auto stored =
+      GANTRY_TRY(download(bucket, piece.object, piece.extent.at, piece.extent.bytes));
+  return decode_piece(piece, stored);
 }
 
 Result<Contents> read_pieces(bucket::Bucket& bucket, std::span<const Piece> pieces) {
   const std::int64_t begin = pieces.front().extent.at;
   std::int64_t end = begin;
   for (const Piece& piece : pieces) end = std::max(end, piece.extent.at + piece.extent.bytes);
-  const auto stored = download(bucket, pieces.front().object, begin, end - begin);
-  if (!stored) return std::unexpected(stored.error());
+  const auto stored = GANTRY_TRY(download(bucket, pieces.front().object, begin, end - begin));
   Contents contents;
   for (const Piece& piece : pieces) {
     contents.push_back(decode_piece(
-        piece, std::string_view(*stored).substr(static_cast<std::size_t>(piece.extent.at - begin),
-                                                static_cast<std::size_t>(piece.extent.bytes))));
+        piece, std::string_view(stored).substr(static_cast<std::size_t>(piece.extent.at - begin),
+                                               static_cast<std::size_t>(piece.extent.bytes))));
   }
   return contents;
 }
 
 Result<SegmentUsage> measure_segment(bucket::Bucket& bucket, const state::Segment& segment,
                                      const RetainedTopics& retained) {
-  const auto queues = read_directory(bucket, segment);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(read_directory(bucket, segment));
   SegmentUsage usage;
-  for (const QueueBlocks& queue : *queues) {
+  for (const QueueBlocks& queue : queues) {
     const LogPosition from = retained_from(retained, queue);
     for (const Block& block : queue.blocks) {
       (block.last.position < from ? usage.dead_bytes : usage.live_bytes) += block.extent.bytes;
@@ -123,11 +117,10 @@ Result<SegmentUsage> measure_segment(bucket::Bucket& bucket, const state::Segmen
 Result<state::Segment> rewrite_segment(bucket::Bucket& bucket, const state::Segment& segment,
                                        const RetainedTopics& retained, std::string upload,
                                        std::size_t memory_bytes, const std::stop_token& stop) {
-  const auto queues = read_directory(bucket, segment);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(read_directory(bucket, segment));
   SegmentBuilder builder(bucket, std::move(upload), memory_bytes);
   std::vector<QueueBlock> live;
-  for (const QueueBlocks& queue : *queues) {
+  for (const QueueBlocks& queue : queues) {
     const LogPosition from = retained_from(retained, queue);
     if (from >= segment.to) continue;
     builder.queue(queue.topic, queue.queue_id).stored.end = queue.end;
@@ -150,17 +143,15 @@ Result<state::Segment> rewrite_segment(bucket::Bucket& bucket, const state::Segm
 }
 
 Result<std::int64_t> verify_segment(bucket::Bucket& bucket, const state::Segment& segment) {
-  const auto root = read_piece(bucket, root_piece(segment));
-  if (!root) return std::unexpected(root.error());
-  for (const auto* const table : {&std::get<Root>(*root).positions, &std::get<Root>(*root).keys}) {
+  const auto root = GANTRY_TRY(read_piece(bucket, root_piece(segment)));
+  for (const auto* const table : {&std::get<Root>(root).positions, &std::get<Root>(root).keys}) {
     for (const Fence& fence : *table) {
       GANTRY_TRY(read_piece(bucket, page_piece(segment, fence, Piece::Kind::kPairs)));
     }
   }
-  const auto queues = read_directory(bucket, segment);
-  if (!queues) return std::unexpected(queues.error());
+  const auto queues = GANTRY_TRY(read_directory(bucket, segment));
   std::vector<QueueBlock> all;
-  for (const QueueBlocks& queue : *queues) {
+  for (const QueueBlocks& queue : queues) {
     for (const Block& block : queue.blocks) all.push_back({&queue, &block});
   }
   std::int64_t messages = 0;

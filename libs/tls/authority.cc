@@ -151,22 +151,20 @@ void free_list(STACK_OF(X509) * list) { sk_X509_free(list); }
 
 Result<KeyPair> renew_authority(const KeyPair& authority, int valid_days) {
   secrets::forbid_core_files();
-  const auto renewed = from_pem(authority);
-  if (!renewed) return std::unexpected(renewed.error());
-  if (!set_serial_and_validity(renewed->certificate.get(), valid_days) ||
-      X509_sign(renewed->certificate.get(), renewed->key.get(), EVP_sha256()) <= 0) {
+  const auto renewed = GANTRY_TRY(from_pem(authority));
+  if (!set_serial_and_validity(renewed.certificate.get(), valid_days) ||
+      X509_sign(renewed.certificate.get(), renewed.key.get(), EVP_sha256()) <= 0) {
     return failed("the CA certificate cannot be renewed");
   }
-  return to_pem(*renewed);
+  return to_pem(renewed);
 }
 
 Result<CertificateInfo> inspect(const std::string& pem, const KeyPair& authority) {
-  const auto issuer = from_pem(authority);
-  if (!issuer) return std::unexpected(issuer.error());
+  const auto issuer = GANTRY_TRY(from_pem(authority));
   const Bio reader(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   const Owned<X509, X509_free> read(PEM_read_bio_X509(reader.get(), nullptr, nullptr, nullptr));
   if (!read) return failed("expected a certificate as PEM");
-  const bool is_signed = X509_verify(read.get(), issuer->key.get()) == 1;
+  const bool is_signed = X509_verify(read.get(), issuer.key.get()) == 1;
   ERR_clear_error();
   return CertificateInfo{.not_before_s = unix_seconds(X509_get0_notBefore(read.get())),
                          .not_after_s = unix_seconds(X509_get0_notAfter(read.get())),
@@ -214,15 +212,14 @@ Result<KeyPair> make_authority(int valid_days) {
 
 Result<KeyPair> issue(const KeyPair& authority, const std::vector<std::string>& names,
                       int valid_days) {
-  const auto issuer = from_pem(authority);
-  if (!issuer) return std::unexpected(issuer.error());
+  const auto issuer = GANTRY_TRY(from_pem(authority));
   std::string listed;
   for (const std::string& name : names) {
     const Owned<ASN1_OCTET_STRING, ASN1_OCTET_STRING_free> address(a2i_IPADDRESS(name.c_str()));
     if (!listed.empty()) listed += ',';
     listed += (address ? "IP:" : "DNS:") + name;
   }
-  return make(&*issuer, "Gantry", valid_days,
+  return make(&issuer, "Gantry", valid_days,
               {{NID_basic_constraints, "critical,CA:FALSE"},
                {NID_key_usage, "critical,digitalSignature"},
                {NID_ext_key_usage, "serverAuth,clientAuth"},

@@ -53,9 +53,9 @@ Result<void> show(SSL_CTX& context, const OwnFiles& own) {
 Result<void> show_self_made(SSL_CTX& context) {
   constexpr int kValidDays = 3650;
   const auto authority = make_authority(kValidDays);
-  const auto made = authority ? issue(*authority, {"localhost"}, kValidDays) : authority;
-  if (!made) return std::unexpected(made.error());
-  const std::string pem = made->certificate + made->key;
+  const auto made =
+      GANTRY_TRY(authority ? issue(*authority, {"localhost"}, kValidDays) : authority);
+  const std::string pem = made.certificate + made.key;
   const Owned<BIO, BIO_free> text(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   const Owned<X509, X509_free> certificate(
       PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr));

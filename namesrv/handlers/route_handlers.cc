@@ -127,10 +127,9 @@ Result<protocol::RegisterBrokerBody> decode_body(const protocol::RegisterBrokerH
     return protocol::decode_register_broker_body(header, version, bytes, room_bytes);
   }
   GANTRY_TRY(protocol::check_capacity_to_decode(bytes, 0, room_bytes));
-  auto table = protocol::TopicConfigTable::from_json(bytes);
-  if (!table) return std::unexpected(std::move(table).error());
+  auto table = GANTRY_TRY(protocol::TopicConfigTable::from_json(bytes));
   protocol::RegisterBrokerBody body;
-  body.topic_configs = *std::move(table);
+  body.topic_configs = std::move(table);
   return body;
 }
 
@@ -245,10 +244,9 @@ Command unregister_broker(Services& s, Exchange& exchange,
 
 Result<Command> query_data_version(Services& s, Exchange& exchange,
                                    const protocol::BrokerMemberHeader& member) {
-  const auto version = protocol::DataVersion::from_json(exchange.request().body);
-  if (!version) return std::unexpected(version.error());
+  const auto version = GANTRY_TRY(protocol::DataVersion::from_json(exchange.request().body));
   const auto found =
-      s.routes.query_data_version(member.who.of.cluster, member.who.address, *version, s.now_ms());
+      s.routes.query_data_version(member.who.of.cluster, member.who.address, version, s.now_ms());
   Command answer = response(ResponseCode::kSuccess);
   answer.with("changed", found.changed ? "true" : "false");
   if (found.recorded) answer.body = found.recorded->to_json();
@@ -275,8 +273,7 @@ Result<Command> register_topic(Services& s, Exchange& exchange,
                                const protocol::RegisterTopicHeader& registered) {
   const auto& request = exchange.request();
   if (request.body.empty()) return response(ResponseCode::kSuccess);
-  const auto route = protocol::TopicRouteData::from_json(request.body);
-  if (!route) return std::unexpected(route.error());
+  const auto route = GANTRY_TRY(protocol::TopicRouteData::from_json(request.body));
   // The name is looked up once per entry.
   constexpr std::size_t kTopicBytesMax = 1024;
   if (registered.topic.size() > kTopicBytesMax) {
@@ -284,7 +281,7 @@ Result<Command> register_topic(Services& s, Exchange& exchange,
                       fmt::format("the topic name has {} bytes, at most {} are allowed",
                                   registered.topic.size(), kTopicBytesMax));
   }
-  GANTRY_TRY(s.routes.register_topic(registered.topic, route->queue_datas));
+  GANTRY_TRY(s.routes.register_topic(registered.topic, route.queue_datas));
   return response(ResponseCode::kSuccess);
 }
 

@@ -35,9 +35,8 @@ Result<KvTable> decode_table(const std::string& name, const Json& json) {
 }
 
 Result<KvNamespaces> load_one(io::FileSystem& fs, const std::string& path) {
-  auto bytes = io::read_file(fs, path);
-  if (!bytes) return std::unexpected(std::move(bytes).error());
-  auto decoded = decode_kv_namespaces(*bytes);
+  auto bytes = GANTRY_TRY(io::read_file(fs, path));
+  auto decoded = decode_kv_namespaces(bytes);
   if (!decoded) {
     return make_error(decoded.error().code, path + ": " + decoded.error().message);
   }
@@ -83,9 +82,8 @@ Result<KvNamespaces> decode_kv_namespaces(std::string_view json) {
   if (table == parsed.end() || table->is_null()) return out;
   if (!table->is_object()) return make_error(ErrorCode::kCorrupt, "configTable is not an object");
   for (const auto& [name, values] : table->items()) {
-    auto decoded = decode_table(name, values);
-    if (!decoded) return std::unexpected(std::move(decoded).error());
-    out.emplace(name, *std::move(decoded));
+    auto decoded = GANTRY_TRY(decode_table(name, values));
+    out.emplace(name, std::move(decoded));
   }
   return out;
 }

@@ -47,10 +47,9 @@ Result<void> check_new_ports(const config::NamesrvConfig& config,
 
 Result<void> apply(config::NamesrvConfig& config, const std::vector<SettingChange>& changes) {
   const auto earlier = config::ports_of(config::at_next_start(config));
-  const auto updated = config::update(config, changes);
-  if (!updated) return std::unexpected(updated.error());
+  const auto updated = GANTRY_TRY(config::update(config, changes));
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    switch ((*updated)[i]) {
+    switch (updated[i]) {
       case config::Updated::kLive:
       case config::Updated::kRestart:
       case config::Updated::kIgnored:

@@ -21,21 +21,19 @@ constexpr std::int32_t kLitesListed = 1000;
 // Adds the lag in the topic's queues, without deleted messages. Returns the number of queues.
 Result<std::int32_t> add_queues(client::Broker& leader, const std::string& group,
                                 const std::string& topic, bool is_draining, GroupLoad& load) {
-  auto consumed = leader.consume_stats(group, topic);
-  if (!consumed) return std::unexpected(consumed.error());
+  auto consumed = GANTRY_TRY(leader.consume_stats(group, topic));
   // A drain waits for exact offsets, which only a running consumer advances. A group that last
   // broadcast must not stay at zero consumers either.
-  if (is_draining || consumed->broadcasts.value_or(false)) {
-    for (auto& [queue, offsets] : consumed->offset_table) offsets.unconsumed.reset();
+  if (is_draining || consumed.broadcasts.value_or(false)) {
+    for (auto& [queue, offsets] : consumed.offset_table) offsets.unconsumed.reset();
   }
-  const auto queues = static_cast<std::int32_t>(consumed->offset_table.size());
+  const auto queues = static_cast<std::int32_t>(consumed.offset_table.size());
   const auto is_behind = [](const auto& entry) { return entry.second.lag() > 0; };
-  if (std::ranges::none_of(consumed->offset_table, is_behind)) return queues;
-  const auto stored = leader.topic_stats(topic);
-  if (!stored) return std::unexpected(stored.error());
-  for (const auto& [queue, offsets] : consumed->offset_table) {
-    const auto found = stored->offset_table.find(queue);
-    load.lag += offsets.lag(found == stored->offset_table.end() ? 0 : found->second.min_offset);
+  if (std::ranges::none_of(consumed.offset_table, is_behind)) return queues;
+  const auto stored = GANTRY_TRY(leader.topic_stats(topic));
+  for (const auto& [queue, offsets] : consumed.offset_table) {
+    const auto found = stored.offset_table.find(queue);
+    load.lag += offsets.lag(found == stored.offset_table.end() ? 0 : found->second.min_offset);
   }
   return queues;
 }
@@ -46,13 +44,11 @@ Result<std::int32_t> add_topic(client::Broker& leader, const std::string& group,
   if (!config && config.error().code == ErrorCode::kNotFound) return 0;
   if (!config) return std::unexpected(config.error());
   if (placement_of(*config) == protocol::Placement::kRetired) return 0;
-  const auto lites = consumes_lites(leader, group, *config);
-  if (!lites) return std::unexpected(lites.error());
-  if (!*lites) return add_queues(leader, group, topic, is_draining, load);
-  const auto info = leader.lite_group(group, kLitesListed);
-  if (!info) return std::unexpected(info.error());
-  load.lag += info->lag;
-  load.lite_topics = info->most ? std::ssize(*info->most) : 0;
+  const auto lites = GANTRY_TRY(consumes_lites(leader, group, *config));
+  if (!lites) return add_queues(leader, group, topic, is_draining, load);
+  const auto info = GANTRY_TRY(leader.lite_group(group, kLitesListed));
+  load.lag += info.lag;
+  load.lite_topics = info.most ? std::ssize(*info.most) : 0;
   return config->read_queue_nums;
 }
 
@@ -62,9 +58,7 @@ Result<GroupLoad> load_at_earlier_release(client::Broker& leader, const GroupTop
   GroupLoad load;
   std::vector<std::string> retries{protocol::retry_topic(group)};
   for (const std::string& topic : wanted.topics) {
-    const auto queues = add_topic(leader, group, topic, is_draining, load);
-    if (!queues) return std::unexpected(queues.error());
-    load.queues.push_back(*queues);
+    load.queues.push_back(GANTRY_TRY(add_topic(leader, group, topic, is_draining, load)));
     retries.push_back(protocol::pop_retry_topic(group, topic));
     retries.push_back(protocol::pop_retry_topic_v2(group, topic));
   }
@@ -76,9 +70,8 @@ Result<GroupLoad> load_at_earlier_release(client::Broker& leader, const GroupTop
   load.consumers = members ? std::ssize(members->connection_set) : 0;
   load.broadcasts = members && members->message_model == protocol::MessageModel::kBroadcasting;
   if (load.lag == 0) return load;
-  const auto quota = leader.throttling_of(group);
-  if (!quota) return std::unexpected(quota.error());
-  load.is_throttled = !quota->empty();
+  const auto quota = GANTRY_TRY(leader.throttling_of(group));
+  load.is_throttled = !quota.empty();
   return load;
 }
 
@@ -135,9 +128,8 @@ Result<std::vector<LoadReading>> read_loads(client::Connections& connections, co
     for (GroupLoad& load : *answer->loads) readings.push_back({std::move(load), answer->term});
   }
   for (const GroupTopics& wanted : groups.subspan(readings.size())) {
-    auto load = load_at_earlier_release(leader, wanted, set.is_draining);
-    if (!load) return std::unexpected(load.error());
-    readings.push_back({*std::move(load)});
+    auto load = GANTRY_TRY(load_at_earlier_release(leader, wanted, set.is_draining));
+    readings.push_back({std::move(load)});
   }
   return readings;
 }

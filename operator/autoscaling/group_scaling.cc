@@ -202,9 +202,8 @@ Result<void> GroupScaling::store_starts(const std::string& group, const ScalingS
                                                            config.error().message));
       }
       // Such a group never reads the queues, so offsets in them would look like a growing lag.
-      const auto lites = consumes_lites(leader, group, *config);
-      if (!lites) return std::unexpected(lites.error());
-      if (*lites) continue;
+      const auto lites = GANTRY_TRY(consumes_lites(leader, group, *config));
+      if (lites) continue;
       const bool is_retired = placement_of(*config) == protocol::Placement::kRetired;
       std::int32_t& known = started_[{group, set.name, topic}];
       if (known > 0) {
@@ -225,12 +224,10 @@ Result<void> GroupScaling::store_starts(const std::string& group, const ScalingS
 
 Result<void> GroupScaling::store_start(client::Broker& leader, const std::string& group,
                                        const protocol::MessageQueue& queue, bool latest) {
-  const auto offset = leader.consumer_offset(group, queue);
-  if (!offset) return std::unexpected(offset.error());
-  if (*offset) return {};
-  const auto start = latest ? leader.max_offset(queue) : leader.min_offset(queue);
-  if (!start) return std::unexpected(start.error());
-  return leader.set_offset(group, queue, *start);
+  const auto offset = GANTRY_TRY(leader.consumer_offset(group, queue));
+  if (offset) return {};
+  const auto start = GANTRY_TRY(latest ? leader.max_offset(queue) : leader.min_offset(queue));
+  return leader.set_offset(group, queue, start);
 }
 
 kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resource,

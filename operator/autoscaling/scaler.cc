@@ -115,8 +115,7 @@ Scaler::Scaler(LagCache& cache) : service_(std::make_unique<Service>(cache)) {}
 Scaler::~Scaler() { stop(); }
 
 Result<int> Scaler::start(const std::string& address, int port, const std::string& tls) {
-  const auto credentials = scaler_credentials(tls);
-  if (!credentials) return std::unexpected(credentials.error());
+  const auto credentials = GANTRY_TRY(scaler_credentials(tls));
   grpc::ServerBuilder builder;
   grpc::ResourceQuota quota;
   quota.SetMaxThreads(kThreadsMax);
@@ -124,7 +123,7 @@ Result<int> Scaler::start(const std::string& address, int port, const std::strin
   int bound = 0;
   const std::string at =
       (address.contains(':') ? "[" + address + "]" : address) + ":" + std::to_string(port);
-  builder.AddListeningPort(at, *credentials, &bound);
+  builder.AddListeningPort(at, credentials, &bound);
   builder.RegisterService(service_.get());
   server_ = std::make_unique<Server>(builder.BuildAndStart());
   if (server_->grpc == nullptr || bound == 0) {

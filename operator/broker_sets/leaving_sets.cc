@@ -27,9 +27,8 @@ constexpr int kClosedForRemoval = protocol::kPermRead | protocol::kPermInherit;
 constexpr std::chrono::microseconds kRoutesRefreshed = std::chrono::seconds(60);
 
 Result<int> permission_of(client::Broker member) {
-  auto settings = client::read_settings(std::move(member));
-  if (!settings) return std::unexpected(settings.error());
-  return std::atoi(settings->try_emplace("brokerPermission", "6").first->second.c_str());
+  auto settings = GANTRY_TRY(client::read_settings(std::move(member)));
+  return std::atoi(settings.try_emplace("brokerPermission", "6").first->second.c_str());
 }
 
 Result<std::string> set_permission(client::Broker member, int permission) {

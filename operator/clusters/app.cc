@@ -79,10 +79,10 @@ ClusterOperatorApp::ClusterOperatorApp(config::ClusterOperatorConfig config,
 ClusterOperatorApp::~ClusterOperatorApp() { stop(); }
 
 Result<void> ClusterOperatorApp::start() {
-  const auto account = kube::find_service_account(config_.service_account_path, environment_);
-  if (!account) return std::unexpected(account.error());
+  const auto account =
+      GANTRY_TRY(kube::find_service_account(config_.service_account_path, environment_));
   const std::string pod = environment_("POD_NAME");
-  if (!kube::is_object_name(pod) || !kube::is_object_name(account->name_space)) {
+  if (!kube::is_object_name(pod) || !kube::is_object_name(account.name_space)) {
     return make_error(
         ErrorCode::kInvalidArgument,
         "expected the pod's name in the variable POD_NAME, and a service account with a namespace");
@@ -94,7 +94,7 @@ Result<void> ClusterOperatorApp::start() {
   }
   const auto chart = kube::read_small_file(config_.chart_path + "/Chart.yaml");
   if (!chart) return make_error(chart.error().code, chart.error().message + " (key chartPath)");
-  running_ = std::make_unique<Running>(config_, *account, pod, *chart);
+  running_ = std::make_unique<Running>(config_, account, pod, *chart);
   running_->health.add(http::Probe::kReady, "resources", [this]() -> http::CheckResult {
     if (running_->manager.clusters()) return std::nullopt;
     return NotReady{.text = "the GantryClusters are not listed yet; see the log",

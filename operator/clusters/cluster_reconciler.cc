@@ -181,16 +181,15 @@ Result<void> ClusterReconciler::remove_leftovers(const std::stop_token& stop) {
 Result<void> ClusterReconciler::note_settled_replicas(const Rollout& rollout,
                                                       const std::stop_token& stop) {
   const Release& release = *history_.deployed;
-  const auto stored = read_settled_replicas(installer_, target(), release, stop);
-  if (!stored) return std::unexpected(stored.error());
+  const auto stored = GANTRY_TRY(read_settled_replicas(installer_, target(), release, stop));
   const bool is_settled =
       rollout.are_brokers_current && rollout.ready_members == release.replicas();
   const std::int64_t settled =
       is_settled ? release.replicas()
-                 : number_at(fields_, "/release/settledReplicas").value_or(*stored);
+                 : number_at(fields_, "/release/settledReplicas").value_or(stored);
   if (settled == 0) return {};
   fields_["release"]["settledReplicas"] = settled;
-  if (settled == *stored || resource_.dry_run || release.managed_by().empty()) return {};
+  if (settled == stored || resource_.dry_run || release.managed_by().empty()) return {};
   return store_settled_replicas(installer_, target(), release, settled, stop);
 }
 
@@ -255,13 +254,12 @@ Condition ClusterReconciler::converge(const std::stop_token& stop) {
 
 Result<void> ClusterReconciler::find_obstacles(const Release& release,
                                                const std::stop_token& stop) {
-  auto secrets = secrets_.pass(resource_, release, stop);
-  if (!secrets) return std::unexpected(secrets.error());
-  auto pending = pending_load_balancers(installer_, resource_.name_space, release, stop);
-  if (!pending) return std::unexpected(pending.error());
+  auto secrets = GANTRY_TRY(secrets_.pass(resource_, release, stop));
+  auto pending =
+      GANTRY_TRY(pending_load_balancers(installer_, resource_.name_space, release, stop));
   const std::int64_t now_us = dependencies_.clock.steady_us();
-  if (*pending != obstacles_.load_balancers) load_balancers_since_us_ = now_us;
-  obstacles_ = {*std::move(secrets), *std::move(pending), now_us - load_balancers_since_us_};
+  if (pending != obstacles_.load_balancers) load_balancers_since_us_ = now_us;
+  obstacles_ = {std::move(secrets), std::move(pending), now_us - load_balancers_since_us_};
   return {};
 }
 
@@ -285,9 +283,8 @@ Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::s
     if (!config.image_pull_secrets.empty() &&
         (registry.is_null() || registry == config.image_registry))
       input.defaults["image"]["pullSecrets"] = config.image_pull_secrets;
-    const auto spread = default_spread(own_, installer_, resource_, stop);
-    if (!spread) return std::unexpected(spread.error());
-    input.defaults["broker"]["requireSpread"] = *spread;
+    const auto spread = GANTRY_TRY(default_spread(own_, installer_, resource_, stop));
+    input.defaults["broker"]["requireSpread"] = spread;
   }
   auto next = plan_release(input);
   // A step that Helm has yet to take must be planned again after a failure, from the same times.
@@ -316,14 +313,13 @@ Result<std::optional<Condition>> ClusterReconciler::maintain(const Release& rele
   if (now_us < drift_due_us_ && rollout.state != Rollout::State::kIncomplete && changes.empty())
     return std::nullopt;
   if (!resource_.dry_run) GANTRY_TRY(remove_report_owner(own_, resource_, stop));
-  const auto drift = live_.find_drift(release, stop);
-  if (!drift) return std::unexpected(drift.error());
-  if (drift->empty() && changes.empty()) {
+  const auto drift = GANTRY_TRY(live_.find_drift(release, stop));
+  if (drift.empty() && changes.empty()) {
     repair_ = {};
     drift_due_us_ = now_us + dependencies_.config.check_interval_ms * 1000;
     return std::nullopt;
   }
-  for (const Drift& found : *drift) {
+  for (const Drift& found : drift) {
     if (is_drained_set(found, release)) continue;
     changes += (changes.empty() ? "" : ", ") + found.object->title() +
                (found.is_missing ? " was deleted" : " was changed");

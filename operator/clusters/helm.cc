@@ -96,9 +96,8 @@ HelmProgram::HelmProgram(const config::ClusterOperatorConfig& config, kube::Serv
 Result<Release> HelmProgram::render(const HelmTarget& target, const HelmInput& input) {
   std::vector<std::string> arguments = upgrade_arguments(target);
   arguments.insert(arguments.end(), {"--dry-run=server", "--output=json"});
-  const auto output = run(target, &input, std::move(arguments));
-  if (!output) return std::unexpected(output.error());
-  return parse_release(*output);
+  const auto output = GANTRY_TRY(run(target, &input, std::move(arguments)));
+  return parse_release(output);
 }
 
 Result<void> HelmProgram::upgrade(const HelmTarget& target, const HelmInput& input) {

@@ -42,11 +42,10 @@ kube::ApiResult<std::vector<kube::Object>> list_bindings(
   std::vector<kube::Object> all;
   for (const std::string& name_space :
        config.namespaces.empty() ? std::vector<std::string>{""} : config.namespaces) {
-    const auto listed =
+    const auto listed = GANTRY_TRY(
         kube::Objects(client, role_binding_kind(), name_space)
-            .select(std::string(kBindingLabel) + "=" + config.rbac_prefix + "-" + role, stop);
-    if (!listed) return std::unexpected(listed.error());
-    all.insert(all.end(), listed->objects.begin(), listed->objects.end());
+            .select(std::string(kBindingLabel) + "=" + config.rbac_prefix + "-" + role, stop));
+    all.insert(all.end(), listed.objects.begin(), listed.objects.end());
   }
   return all;
 }

@@ -122,9 +122,8 @@ Result<std::vector<Drift>> LiveObjects::find_drift(const Release& release,
     // A restore's Jobs and claims are immutable.
     if (live && (object.kind.kind == "Job" || object.kind.kind == "PersistentVolumeClaim"))
       continue;
-    const auto changed = live ? differs(object, *live, stop) : true;
-    if (!changed) return std::unexpected(changed.error());
-    if (*changed) drift.push_back({&object, !live});
+    const auto changed = GANTRY_TRY(live ? differs(object, *live, stop) : true);
+    if (changed) drift.push_back({&object, !live});
   }
   return drift;
 }

@@ -188,11 +188,10 @@ Result<Release> parse_release(std::string_view text) {
   Json json = parse_json(text);
   if (!value_at(json, "/chart").is_object())
     return make_error(ErrorCode::kCorrupt, "expected a Helm release as JSON");
-  auto objects = parse_manifest(text_at(json, "/manifest"));
-  if (!objects) return std::unexpected(std::move(objects).error());
+  auto objects = GANTRY_TRY(parse_manifest(text_at(json, "/manifest")));
   Release release{.revision = number_at(json, "/version").value_or(0),
                   .status = text_at(json, "/info/status"),
-                  .objects = *std::move(objects)};
+                  .objects = std::move(objects)};
   for (const Json& hook : array_at(json, "/hooks")) {
     if (text_at(hook, "/events/0") != "test")
       GANTRY_TRY(add_document(text_at(hook, "/manifest"), release.hooks));
@@ -226,9 +225,8 @@ Result<ReleaseHistory> ReleaseReader::read(const std::string& release,
     const std::string key = secret.uid + "/" + secret.version;
     std::shared_ptr<const Release> revision = before[key];
     if (!revision) {
-      auto decoded = decode_release_secret(secret);
-      if (!decoded) return std::unexpected(std::move(decoded).error());
-      revision = std::make_shared<const Release>(*std::move(decoded));
+      auto decoded = GANTRY_TRY(decode_release_secret(secret));
+      revision = std::make_shared<const Release>(std::move(decoded));
     }
     decoded_[key] = revision;
     const auto keep_newer = [&](std::shared_ptr<const Release>& kept) {

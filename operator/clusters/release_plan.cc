@@ -155,15 +155,13 @@ void order_replicas(const PlanInput& input, ReleasePlan& plan) {
 }
 
 Result<void> add_upgrade(const PlanInput& input, ReleasePlan& plan) {
-  auto upgrade = plan_upgrade(
+  plan.upgrade = GANTRY_TRY(plan_upgrade(
       {.spec = input.resource.spec,
        .values = plan.values,
        .installed = *input.installed,
        .rollout = input.retained_sets > 0 ? nullptr : &input.rollout,
        .has_run = input.settled_replicas.has_value() || input.installed->managed_by().empty(),
-       .seen = input.upgrade});
-  if (!upgrade) return std::unexpected(upgrade.error());
-  plan.upgrade = *std::move(upgrade);
+       .seen = input.upgrade}));
   if (!plan.upgrade.value.is_null()) plan.values["managedUpgrade"] = plan.upgrade.value;
   return {};
 }
@@ -203,16 +201,15 @@ Result<ReleasePlan> plan_release(const PlanInput& input) {
   GANTRY_TRY(check_changes(*installed, values));
   GANTRY_TRY(add_upgrade(input, plan));
   const SecurityStep now = installed_step(*installed);
-  const auto wanted = wanted_step(values, now);
-  if (!wanted) return std::unexpected(wanted.error());
+  const auto wanted = GANTRY_TRY(wanted_step(values, now));
   const SecurityStep next =
       plan.upgrade.holds_sets || input.settled_replicas.value_or(INT64_MAX) < installed->replicas()
           ? now
-          : next_step(now, *wanted, input.settled);
+          : next_step(now, wanted, input.settled);
   set_step(values, next);
-  if (next != *wanted)
+  if (next != wanted)
     plan.security = fmt::format("security is at the step {}, on the way to {}", to_string(next),
-                                to_string(*wanted));
+                                to_string(wanted));
   plan.changes = next != now;
   if (input.retained_sets > 0) {
     return_as_it_was(input, values);

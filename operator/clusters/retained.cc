@@ -55,10 +55,10 @@ Result<void> retain_release(kube::ApiClient& installer, const HelmTarget& target
   if (sets == 0) return {};  // also while it waits for a restore
   sets = std::max(sets, history.latest->count_sets());
   for (const auto& failed : history.failed) sets = std::max(sets, failed->count_sets());
-  const auto settled = read_settled_replicas(installer, target, *history.deployed, stop);
-  if (!settled) return std::unexpected(settled.error());
+  const auto settled =
+      GANTRY_TRY(read_settled_replicas(installer, target, *history.deployed, stop));
   // Members may have joined since.
-  const std::int64_t replicas = std::max(*settled, history.deployed->replicas());
+  const std::int64_t replicas = std::max(settled, history.deployed->replicas());
   auto secret = secrets_of(installer, target).get(history.deployed->secret, stop);
   if (!secret) return make_error(ErrorCode::kUnavailable, secret.error().describe());
   const Json copy{
@@ -93,9 +93,8 @@ Result<std::optional<RetainedRelease>> read_retained(kube::ApiClient& installer,
            text_at(json, "/metadata/deletionTimestamp").empty();
   };
   if (std::ranges::none_of(claims->objects, has_store)) return std::nullopt;
-  auto release = decode_release_secret(*secret);
-  if (!release) return std::unexpected(std::move(release).error());
-  return RetainedRelease{*std::move(release), noted_number(*secret, kSetsNote),
+  auto release = GANTRY_TRY(decode_release_secret(*secret));
+  return RetainedRelease{std::move(release), noted_number(*secret, kSetsNote),
                          noted_number(*secret, kReplicasNote)};
 }
 

@@ -69,10 +69,9 @@ Result<SecretPlan> SecretReconciler::pass(const CustomResource& cluster, const R
   const std::string copy_name = "gantry.secrets." + release_name_of(cluster);
   NeededSecrets wanted = needed_;
   wanted.try_emplace(copy_name);
-  auto live = read_secrets(installer_, cluster.name_space, wanted);
-  if (!live) return std::unexpected(live.error());
-  const SecretsByName copy = unpacked((*live)[copy_name]);
-  SecretPlan plan = plan_secrets(needed_, *live, copy);
+  auto live = GANTRY_TRY(read_secrets(installer_, cluster.name_space, wanted));
+  const SecretsByName copy = unpacked(live[copy_name]);
+  SecretPlan plan = plan_secrets(needed_, live, copy);
   for (const auto& [name, values] : plan.restore) {
     if (cluster.dry_run) {
       plan.unusable[name] = "Secret " + name + " is restored once the dry run ends";
@@ -101,13 +100,12 @@ Result<SecretPlan> SecretReconciler::pass(const CustomResource& cluster, const R
 Result<void> SecretReconciler::prepare_hooks(const CustomResource& cluster,
                                              const Release& installed, const Release& next,
                                              const std::stop_token& stop) {
-  const auto plan = pass(cluster, installed, stop);
-  if (!plan) return std::unexpected(plan.error());
-  if (plan->unusable.empty()) return {};
+  const auto plan = GANTRY_TRY(pass(cluster, installed, stop));
+  if (plan.unusable.empty()) return {};
   for (const auto& [name, secret] : needed_secrets(next)) {
-    if (plan->unusable.contains(name) &&
+    if (plan.unusable.contains(name) &&
         (secret.origin == SecretOrigin::kCredentials || secret.origin == SecretOrigin::kAuthority))
-      return make_error(ErrorCode::kUnavailable, plan->unusable.at(name));
+      return make_error(ErrorCode::kUnavailable, plan.unusable.at(name));
   }
   return {};
 }

@@ -19,21 +19,19 @@ namespace {
 config::HostFacts any_pod() { return {"pod", "127.0.0.1", "/", ""}; }
 
 Result<config::Inputs> inputs_of(const std::string& file) {
-  const auto entries = config::parse_yaml(file);
-  if (!entries) return std::unexpected(entries.error());
+  const auto entries = GANTRY_TRY(config::parse_yaml(file));
   config::Inputs inputs;
-  for (const config::Entry& entry : *entries)
+  for (const config::Entry& entry : entries)
     inputs.overrides.push_back(entry.key + "=" + entry.value);
   return inputs;
 }
 
 Result<void> check_file(std::string_view server, const std::string& file) {
-  const auto inputs = inputs_of(file);
-  if (!inputs) return std::unexpected(inputs.error());
-  if (server == "broker") GANTRY_TRY(config::load_broker_config(*inputs, any_pod()));
-  if (server == "namesrv") GANTRY_TRY(config::load_namesrv_config(*inputs, any_pod()));
-  if (server == "sidecar") GANTRY_TRY(config::load_sidecar_config(*inputs));
-  if (server == "operator") GANTRY_TRY(config::load_operator_config(*inputs));
+  const auto inputs = GANTRY_TRY(inputs_of(file));
+  if (server == "broker") GANTRY_TRY(config::load_broker_config(inputs, any_pod()));
+  if (server == "namesrv") GANTRY_TRY(config::load_namesrv_config(inputs, any_pod()));
+  if (server == "sidecar") GANTRY_TRY(config::load_sidecar_config(inputs));
+  if (server == "operator") GANTRY_TRY(config::load_operator_config(inputs));
   return {};
 }
 

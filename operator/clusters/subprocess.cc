@@ -80,9 +80,8 @@ std::string output_in(const std::string& path) {
 Result<std::string> run_program(const Invocation& invocation) {
   const std::string out = invocation.directory + "/stdout", err = invocation.directory + "/stderr";
   const std::string& program = invocation.arguments.front();
-  const auto child = spawn(invocation, out, err);
-  if (!child) return std::unexpected(child.error());
-  const auto ended = wait_for_child(*child, invocation.cancelled);
+  const auto child = GANTRY_TRY(spawn(invocation, out, err));
+  const auto ended = wait_for_child(child, invocation.cancelled);
   if (!ended) return make_error(ErrorCode::kBusy, program + " was interrupted");
   const int status = *ended;
   if (!WIFEXITED(status)) {

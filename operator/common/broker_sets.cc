@@ -32,13 +32,12 @@ BrokerSet find_set(const protocol::ClusterInfo& info, const std::string& cluster
 Result<std::vector<BrokerSet>> find_sets(client::NameServer& names, const std::string& cluster,
                                          const std::vector<std::string>& wanted,
                                          const std::vector<std::string>& leaving) {
-  const auto info = names.cluster_info();
-  if (!info) return std::unexpected(info.error());
+  const auto info = GANTRY_TRY(names.cluster_info());
   std::vector<BrokerSet> sets;
-  for (const std::string& name : wanted) sets.push_back(find_set(*info, cluster, name));
+  for (const std::string& name : wanted) sets.push_back(find_set(info, cluster, name));
   for (const std::string& name : leaving) {
-    if (!info->broker_addr_table.contains(name)) continue;
-    sets.push_back(find_set(*info, cluster, name));
+    if (!info.broker_addr_table.contains(name)) continue;
+    sets.push_back(find_set(info, cluster, name));
     sets.back().is_draining = true;
   }
   return sets;

@@ -62,9 +62,8 @@ const kube::ObjectKind& GroupKind::object() const {
 }
 
 Result<void> GroupKind::look(client::Broker& leader, const std::string& set) {
-  auto groups = leader.groups();
-  if (!groups) return std::unexpected(std::move(groups).error());
-  known_[set] = *std::move(groups);
+  auto groups = GANTRY_TRY(leader.groups());
+  known_[set] = std::move(groups);
   return {};
 }
 

@@ -50,10 +50,9 @@ void OwnerRecords::clear(std::string site) {
 }
 
 Result<void> OwnerRecords::read(client::Broker& leader) {
-  const auto groups = leader.groups();
-  if (!groups) return std::unexpected(groups.error());
+  const auto groups = GANTRY_TRY(leader.groups());
   auto& stored = stored_[leader.address()];
-  for (const auto& [name, group] : *groups) {
+  for (const auto& [name, group] : groups) {
     if (!name.starts_with(prefix_) || !group.subscription_data_set) continue;
     stored[name] = *group.subscription_data_set;
     for (const auto& entry : stored[name]) {

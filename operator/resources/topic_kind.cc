@@ -107,9 +107,8 @@ ManagedKind::Scope TopicKind::scope(const CustomResource& resource, const std::s
 }
 
 Result<void> TopicKind::look(client::Broker& leader, const std::string& set) {
-  auto topics = leader.topic_configs();
-  if (!topics) return std::unexpected(std::move(topics).error());
-  known_[set] = *std::move(topics);
+  auto topics = GANTRY_TRY(leader.topic_configs());
+  known_[set] = std::move(topics);
   return {};
 }
 

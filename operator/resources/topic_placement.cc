@@ -99,9 +99,8 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
                                     const protocol::TopicConfig& topic, bool is_established,
                                     Choice& choice) {
   const std::string& name = topic.topic_name;
-  const auto spec = SetsSpec::of(resource.spec);
-  if (!spec) return std::unexpected(spec.error());
-  if (may_roll_back_ && spec->is_given() && !resource.spec.contains("brokerSet")) {
+  const auto spec = GANTRY_TRY(SetsSpec::of(resource.spec));
+  if (may_roll_back_ && spec.is_given() && !resource.spec.contains("brokerSet")) {
     return make_error(
         ErrorCode::kInvalidArgument,
         "a rollback would put the topic on all sets: before you use spec.sets or "
@@ -110,24 +109,23 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
         "a rollback, because the earlier operator ignores both fields");
   }
   const std::vector<TopicOnSet> sets = sets_of(resource, name);
-  const auto free = free_choice(*spec, sets);
-  if (!free) return std::unexpected(free.error());
+  const auto free = GANTRY_TRY(free_choice(spec, sets));
   const Names fixed = fixed_choice(sets);
   const bool is_confirmed = accepts_reordering(resource);
   const auto is_absent = [](const TopicOnSet& set) { return set.state == Placement::kAbsent; };
   if (std::ranges::all_of(sets, is_absent)) {
     const std::string silent = placer_.silent_set(name);
     const bool was_elsewhere = !array_at(resource.status, "/brokerSets").empty();
-    if (!silent.empty() && (spec->count || was_elsewhere))
+    if (!silent.empty() && (spec.count || was_elsewhere))
       return make_error(ErrorCode::kUnavailable, silent + " cannot be read");
-    if (spec->count && was_elsewhere && fixed.empty() && !choice.fixed_because.empty() &&
+    if (spec.count && was_elsewhere && fixed.empty() && !choice.fixed_because.empty() &&
         !is_confirmed)
-      return unconfirmed(resource, choice.fixed_because, *free);
-    choice = {.sets = *free, .is_new = true};
+      return unconfirmed(resource, choice.fixed_because, free);
+    choice = {.sets = free, .is_new = true};
     return {};
   }
-  choice.sets = *free;
-  if (*free == fixed) return {};
+  choice.sets = free;
+  if (free == fixed) return {};
   if (!is_established) {
     const auto is_unused = placer_.is_unused(name);
     if (!is_unused) return make_error(ErrorCode::kUnavailable, is_unused.error().message);
@@ -136,7 +134,7 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   }
   const auto drained = std::ranges::find_if(
       sets, [&](const TopicOnSet& set) { return set.is_draining && fixed.contains(set.name); });
-  const bool may_stay = !spec->is_given() && !fixed.empty() && drained == sets.end();
+  const bool may_stay = !spec.is_given() && !fixed.empty() && drained == sets.end();
   std::string why = client::why_settings_fix(topic);
   if (why.empty()) why = choice.fixed_because;
   if (why.empty() || is_confirmed) {
@@ -156,7 +154,7 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
     why += fmt::format(". Broker set {} is being removed; raise broker.sets to keep it",
                        drained->name);
   }
-  if (!may_stay) return unconfirmed(resource, why, *free);
+  if (!may_stay) return unconfirmed(resource, why, free);
   choice.sets = fixed;
   return {};
 }

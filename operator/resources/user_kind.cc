@@ -38,9 +38,7 @@ Result<access::User> wanted_user(const std::string& name, const Json& spec) {
                             texts_in(rule, "sources"), text_at(rule, "/decision")});
   }
   if (policy.rules.empty()) return user;
-  auto rules = access::rules_of({.subject = {}, .policies = {policy}});
-  if (!rules) return std::unexpected(std::move(rules).error());
-  user.rules = *std::move(rules);
+  user.rules = GANTRY_TRY(access::rules_of({.subject = {}, .policies = {policy}}));
   return user;
 }
 
@@ -73,10 +71,9 @@ Result<Json> UserKind::complete(const CustomResource& resource, const std::strin
     return make_error(ErrorCode::kUnsupported,
                       "this cluster has no access control: set security.enabled=true in its chart");
   }
-  const auto password = password_of(resource, name, secrets::random_secret(), dry_run);
-  if (!password) return std::unexpected(password.error());
+  const auto password = GANTRY_TRY(password_of(resource, name, secrets::random_secret(), dry_run));
   Result<Json> spec(std::in_place, resource.spec);
-  (*spec)["password"] = *password;
+  (*spec)["password"] = password;
   return spec;
 }
 
@@ -117,24 +114,21 @@ Result<std::string> UserKind::password_of(const CustomResource& resource, const 
 }
 
 Result<void> UserKind::look(client::Broker& leader, const std::string& set) {
-  const auto users = leader.users();
-  if (!users) return std::unexpected(users.error());
-  const auto acls = leader.rules();
-  if (!acls) return std::unexpected(acls.error());
+  const auto users = GANTRY_TRY(leader.users());
+  const auto acls = GANTRY_TRY(leader.rules());
   auto& known = known_[set];
   known.clear();
-  for (const protocol::UserInfo& user : *users) {
+  for (const protocol::UserInfo& user : users) {
     known[user.username] = {.name = user.username,
                             .password = user.password.value_or(""),
                             .is_super = user.type == "Super",
                             .enabled = user.status != "disable",
                             .rules = {}};
   }
-  for (const protocol::AclInfo& acl : *acls) {
-    auto rules = access::rules_of(acl);
-    if (!rules) return std::unexpected(std::move(rules).error());
+  for (const protocol::AclInfo& acl : acls) {
+    auto rules = GANTRY_TRY(access::rules_of(acl));
     const auto user = known.find(std::string(access::user_of_subject(acl.subject)));
-    if (user != known.end()) user->second.rules = *std::move(rules);
+    if (user != known.end()) user->second.rules = std::move(rules);
   }
   return {};
 }
@@ -164,14 +158,13 @@ Finding UserKind::compare(const std::string& set, const std::string& name, const
 // New rules come before old ones go: a client keeps all that both allow.
 Result<void> UserKind::put(client::Broker& leader, const std::string& set, const std::string& name,
                            const Json& spec) {
-  const auto wanted = wanted_user(name, spec);
-  if (!wanted) return std::unexpected(wanted.error());
+  const auto wanted = GANTRY_TRY(wanted_user(name, spec));
   const access::User* const known = find(set, name);
-  const protocol::UserInfo user{name, wanted->password, "Normal",
-                                wanted->enabled ? "enable" : "disable"};
+  const protocol::UserInfo user{name, wanted.password, "Normal",
+                                wanted.enabled ? "enable" : "disable"};
   GANTRY_TRY(known == nullptr ? leader.create_user(user) : leader.update_user(user));
-  if (!wanted->rules.empty()) GANTRY_TRY(leader.put_rules(access::info_of(*wanted)));
-  return known == nullptr ? Result<void>() : delete_other_rules(leader, *known, *wanted);
+  if (!wanted.rules.empty()) GANTRY_TRY(leader.put_rules(access::info_of(wanted)));
+  return known == nullptr ? Result<void>() : delete_other_rules(leader, *known, wanted);
 }
 
 Result<void> UserKind::disable(client::Broker& leader, const std::string& set,

@@ -41,11 +41,10 @@ class Growth {
       return make_error(ErrorCode::kInvalidArgument, name + " has no volumeClaimTemplates");
     }
     const std::int64_t replicas = number_at(json, "/spec/replicas").value_or(0);
-    const auto grown = grow_claims(claim + "-" + name + "-", replicas, size);
-    if (!grown) return std::unexpected(grown.error());
+    const auto grown = GANTRY_TRY(grow_claims(claim + "-" + name + "-", replicas, size));
     const auto removed = sets_.remove_alone(name, kPatience);
     if (!removed && !removed.error().is_status(404)) return failed(removed.error());
-    return fmt::format("{} claims of {} are being expanded to {}", *grown, name, size);
+    return fmt::format("{} claims of {} are being expanded to {}", grown, name, size);
   }
 
  private:
@@ -91,9 +90,8 @@ Result<std::string> grow_volumes(const kube::ServiceAccount& account,
       return make_error(ErrorCode::kInvalidArgument,
                         fmt::format("'{}': expected NAME=SIZE, e.g. mq-broker-0=40Gi", entry));
     }
-    const auto one = growth.grow(name, entry.substr(middle + 1));
-    if (!one) return std::unexpected(one.error());
-    done += (done.empty() ? "" : "; ") + *one;
+    const auto one = GANTRY_TRY(growth.grow(name, entry.substr(middle + 1)));
+    done += (done.empty() ? "" : "; ") + one;
   }
   return done;
 }

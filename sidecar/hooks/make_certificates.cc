@@ -54,29 +54,24 @@ class Certifier {
   // Another run may have created the Secret first, so the CA is always read back.
   Result<std::string> prepare_authority() {
     const int days = std::max(options_.valid_days, kAuthorityDaysMin);
-    const auto fresh = tls::make_authority(days);
-    if (!fresh) return std::unexpected(fresh.error());
-    GANTRY_TRY(make_secret(account_, {options_.authority,
-                                      {"tls.crt=" + fresh->certificate, "tls.key=" + fresh->key}}));
+    const auto fresh = GANTRY_TRY(tls::make_authority(days));
+    GANTRY_TRY(make_secret(
+        account_, {options_.authority, {"tls.crt=" + fresh.certificate, "tls.key=" + fresh.key}}));
     auto secret = kube::read_secret(client_, account_.name_space, options_.authority);
     if (!secret) return make_error(ErrorCode::kUnavailable, secret.error().describe());
     authority_ = {secret->values["tls.crt"], secret->values["tls.key"]};
-    const auto info = tls::inspect(authority_.certificate, authority_);
-    if (!info) return std::unexpected(info.error());
+    const auto info = GANTRY_TRY(tls::inspect(authority_.certificate, authority_));
     // Only its issuer can renew an intermediate CA.
-    if (!info->signed_by_authority || !expires_soon(*info))
+    if (!info.signed_by_authority || !expires_soon(info))
       return "the CA is in Secret " + options_.authority;
-    const auto renewed = tls::renew_authority(authority_, days);
-    if (!renewed) return std::unexpected(renewed.error());
-    authority_ = *renewed;
+    authority_ = GANTRY_TRY(tls::renew_authority(authority_, days));
     secret->values = {{"tls.crt", authority_.certificate}};
     GANTRY_TRY(update(*secret));
     return "renewed the CA in Secret " + options_.authority;
   }
 
   Result<std::string> certify(const std::string& name, const std::vector<std::string>& names) {
-    const auto issued = tls::issue(authority_, names, options_.valid_days);
-    if (!issued) return std::unexpected(issued.error());
+    const auto issued = GANTRY_TRY(tls::issue(authority_, names, options_.valid_days));
     auto secret = kube::read_secret(client_, account_.name_space, name);
     // A Role written for an earlier release may only create Secrets.
     if (!secret && !secret.error().is_status(kube::kHttpNotFound) && !secret.error().is_status(403))
@@ -91,11 +86,11 @@ class Certifier {
       }
       if (!secret) {
         return make_secret(account_, {name,
-                                      {"tls.crt=" + issued->certificate, "tls.key=" + issued->key,
+                                      {"tls.crt=" + issued.certificate, "tls.key=" + issued.key,
                                        "ca.crt=" + common_bundle()}});
       }
       secret->values = {
-          {"tls.crt", issued->certificate}, {"tls.key", issued->key}, {"ca.crt", common_bundle()}};
+          {"tls.crt", issued.certificate}, {"tls.key", issued.key}, {"ca.crt", common_bundle()}};
       GANTRY_TRY(update(*secret));
       return "replaced the broken certificate in Secret " + name;
     }
@@ -108,8 +103,8 @@ class Certifier {
     const bool too_long = info->not_after_s > now_s_ + (options_.valid_days + 1) * kSecondsPerDay;
     if (has_names && !too_long && !expires_soon(*info) && trusted.contains(authority_.certificate))
       return "Secret " + name + " is up to date";
-    secret->values = {{"tls.crt", issued->certificate},
-                      {"tls.key", issued->key},
+    secret->values = {{"tls.crt", issued.certificate},
+                      {"tls.key", issued.key},
                       {"ca.crt", authority_.certificate}};
     for (const std::string& pem : other_authorities(trusted)) secret->values["ca.crt"] += pem;
     GANTRY_TRY(update(*secret));

@@ -32,10 +32,9 @@ class Pairing {
   Result<std::string> pair(const std::string& name) {
     const auto object = services_.get(name);
     if (!object) return make_error(ErrorCode::kUnavailable, object.error().describe());
-    auto service = kube::parse_service(object->json);
-    if (!service) return std::unexpected(service.error());
-    const int wanted = service->ports["remoting"].node_port - kFastPortDistance;
-    const int fast = service->ports["fast"].node_port;
+    auto service = GANTRY_TRY(kube::parse_service(object->json));
+    const int wanted = service.ports["remoting"].node_port - kFastPortDistance;
+    const int fast = service.ports["fast"].node_port;
     if (wanted <= 0 || fast == 0) {
       return make_error(ErrorCode::kInvalidArgument,
                         "Service " + name + ": expected node ports named remoting and fast");
@@ -90,9 +89,8 @@ Result<std::string> pair_node_ports(const kube::ServiceAccount& account,
       return make_error(ErrorCode::kInvalidArgument,
                         "'" + name + "': expected the name of a Service");
     }
-    const auto one = pairing.pair(name);
-    if (!one) return std::unexpected(one.error());
-    done += (done.empty() ? "" : "; ") + *one;
+    const auto one = GANTRY_TRY(pairing.pair(name));
+    done += (done.empty() ? "" : "; ") + one;
   }
   return done;
 }

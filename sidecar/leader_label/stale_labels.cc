@@ -31,14 +31,12 @@ kube::ApiResult<void> StaleLabels::remove_before(std::int64_t term, const std::s
 
 kube::ApiResult<void> StaleLabels::remove_from(const std::string& name, std::int64_t term,
                                                const std::stop_token& stop) {
-  const auto pod = pods_.get(name, stop);
-  if (!pod) return std::unexpected(pod.error());
-  const auto its_term = label_.term_of(*pod);
+  const auto pod = GANTRY_TRY(pods_.get(name, stop));
+  const auto its_term = label_.term_of(pod);
   if (!its_term || *its_term >= term) return {};
   kube::LabelChanges removal = label_.removal();
-  removal.if_version = pod->version;  // its broker may have been elected again meanwhile
-  if (auto changed = pods_.change_labels(name, pod->uid, removal, stop); !changed)
-    return std::unexpected(std::move(changed).error());
+  removal.if_version = pod.version;  // its broker may have been elected again meanwhile
+  GANTRY_TRY(pods_.change_labels(name, pod.uid, removal, stop));
   kLog.info("leader label removed from a former leader pod={} term={}", name, *its_term);
   return {};
 }

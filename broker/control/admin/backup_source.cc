@@ -23,12 +23,10 @@ constexpr std::int64_t kPauseFactor = 10;
 
 Result<std::string> read_file_part(io::FileSystem& files, const std::string& path,
                                    std::int64_t offset, std::int64_t size) {
-  const auto file = files.open(path, io::OpenMode::kRead);
-  if (!file) return std::unexpected(file.error());
+  const auto file = GANTRY_TRY(files.open(path, io::OpenMode::kRead));
   std::string bytes(static_cast<std::size_t>(size), '\0');
-  const auto got = (*file)->read_at(offset, bytes);
-  if (!got) return std::unexpected(got.error());
-  if (*got < bytes.size()) return make_error(ErrorCode::kCorrupt, path + " is too short");
+  const auto got = GANTRY_TRY(file->read_at(offset, bytes));
+  if (got < bytes.size()) return make_error(ErrorCode::kCorrupt, path + " is too short");
   return bytes;
 }
 

@@ -155,11 +155,10 @@ std::expected<std::string, Refusal> finish_update(HandlerContext& context,
         "nothing was changed, the broker would not start again: " + stored.error().message);
   }
   config::BrokerConfig changed = context.config;
-  const auto outcome = change(context, changed, entries);
-  if (!outcome) return std::unexpected(outcome.error());
+  const auto outcome = GANTRY_TRY(change(context, changed, entries));
   take_effect(context, std::move(changed));
-  advertise(context, outcome->accepted);
-  for (const config::Entry& entry : outcome->accepted) {
+  advertise(context, outcome.accepted);
+  for (const config::Entry& entry : outcome.accepted) {
     const bool is_secret = std::ranges::any_of(config::broker_options(), [&](const auto& option) {
       return option.secret && option.key == entry.key;
     });
@@ -167,10 +166,10 @@ std::expected<std::string, Refusal> finish_update(HandlerContext& context,
   }
   if (!stored)
     kLog.warn("the changed configuration could not be saved: {}", stored.error().message);
-  if (!outcome->at_restart.empty()) {
-    kLog.info("takes effect at the next start keys={}", outcome->at_restart);
+  if (!outcome.at_restart.empty()) {
+    kLog.info("takes effect at the next start keys={}", outcome.at_restart);
   }
-  return remark_of(*outcome, stored);
+  return remark_of(outcome, stored);
 }
 
 }  // namespace
@@ -227,9 +226,8 @@ Result<void> set_external_address(HandlerContext& context, const std::string& ad
   if (address == context.config.leader_external_address) return {};
   constexpr std::string_view kKey = "leaderExternalAddress";
   config::BrokerConfig changed = context.config;
-  const auto updated = config::update(changed, kKey, address);
-  if (!updated) return std::unexpected(updated.error());
-  if (*updated != config::Updated::kLive) {
+  const auto updated = GANTRY_TRY(config::update(changed, kKey, address));
+  if (updated != config::Updated::kLive) {
     return make_error(ErrorCode::kConflict, fmt::format("key \"{}\" is in configBlackList", kKey));
   }
   take_effect(context, std::move(changed));

@@ -165,12 +165,11 @@ std::expected<std::string, Refusal> prepare_retry_topic(HandlerContext& context,
                                                         std::string_view origin) {
   TopicResolver topics(context, context.messaging.quotas.creations,
                        TopicResolver::For::kReturnedMessage);
-  const auto topic = path == RetryPath::kPop ? topics.pop_retry_topic(group, origin)
-                                             : topics.retry_topic(group, 1);
-  if (!topic) return std::unexpected(topic.error());
-  std::string name = (*topic)->topic_name;
-  GANTRY_TRY(check_group_may_read(context, group, **topic));
-  if (((*topic)->perm & protocol::kPermWrite) == 0) {
+  const auto topic = GANTRY_TRY(path == RetryPath::kPop ? topics.pop_retry_topic(group, origin)
+                                                        : topics.retry_topic(group, 1));
+  std::string name = topic->topic_name;
+  GANTRY_TRY(check_group_may_read(context, group, *topic));
+  if ((topic->perm & protocol::kPermWrite) == 0) {
     return refuse(ResponseCode::kNoPermission, Cause::kNotWritable,
                   fmt::format("topic {} is not writable", name));
   }
@@ -206,27 +205,25 @@ std::expected<AppendedLetter, Refusal> append_letter(HandlerContext& context,
     return refuse(ResponseCode::kServiceNotAvailable, Cause::kNotServing,
                   "this broker is in maintenance");
   }
-  const auto path = retry_path_of(context, request.group);
-  if (!path) return std::unexpected(path.error());
-  const protocol::Properties properties = resent_properties(letter, *path, origin);
+  const auto path = GANTRY_TRY(retry_path_of(context, request.group));
+  const protocol::Properties properties = resent_properties(letter, path, origin);
   const std::string text = properties.text();
-  GANTRY_TRY(check_origin(context, request.group, *path, origin, text));
+  GANTRY_TRY(check_origin(context, request.group, path, origin, text));
   if (!properties_fit(text)) return refuse_letter("the dead letter's properties are too long");
 
   SendQuota& quota = context.messaging.quotas.sends;
   const SendQuota::Payers payers = quota.payers(request.user, origin);
   GANTRY_TRY(quota.check(payers, request.sender));
-  const auto topic = prepare_retry_topic(context, request.group, *path, origin);
-  if (!topic) return std::unexpected(topic.error());
+  const auto topic = GANTRY_TRY(prepare_retry_topic(context, request.group, path, origin));
 
   OutgoingMessage copy = written_again(letter);
-  copy.topic = *topic;
+  copy.topic = topic;
   copy.properties = text;
   copy.reconsume_times = 0;
   const auto appended = context.messaging.appender.append(copy);
   if (!appended) return std::unexpected(put_failure(appended.error()));
   return AppendedLetter{
-      {*topic, copy.queue_id, appended->queue_offset.v,
+      {topic, copy.queue_id, appended->queue_offset.v,
        std::string(properties.find(property::kUniqKey).value_or(""))},
       appended->end,
       quota.charge(payers, request.sender, 1, std::ssize(copy.body) + std::ssize(text))};

@@ -78,9 +78,7 @@ std::expected<std::vector<TopicsOfGroup>, Refusal> parse_group_topics(
   }
   std::vector<TopicsOfGroup> all;
   while (all.size() < lists) {
-    auto named = topics_at(take_field(rest, ';'), topics);
-    if (!named) return std::unexpected(std::move(named).error());
-    all.push_back(*std::move(named));
+    all.push_back(GANTRY_TRY(topics_at(take_field(rest, ';'), topics)));
   }
   return all;
 }
@@ -135,8 +133,7 @@ std::expected<protocol::Summaries, Refusal> group_loads(HandlerContext& context,
                                                         const protocol::SummariesHeader& asked,
                                                         std::span<const std::string_view> topics,
                                                         std::span<const std::string_view> groups) {
-  const auto group_topics = parse_group_topics(asked, topics, groups);
-  if (!group_topics) return std::unexpected(group_topics.error());
+  const auto group_topics = GANTRY_TRY(parse_group_topics(asked, topics, groups));
   if (!context.storage.leading()) {
     return refuse(protocol::ResponseCode::kServiceNotAvailable, Cause::kNoLeader,
                   "only the leader of a broker set knows the load of its groups");
@@ -145,7 +142,7 @@ std::expected<protocol::Summaries, Refusal> group_loads(HandlerContext& context,
   std::vector<protocol::GroupLoad> loads;
   std::size_t covered = 0;
   for (std::size_t i = 0; i < groups.size() && covered < kLoadedQueuesMax; ++i) {
-    loads.push_back(load_of_group(context, std::string(groups[i]), (*group_topics)[i],
+    loads.push_back(load_of_group(context, std::string(groups[i]), group_topics[i],
                                   asked.ignores_filters, covered));
     loads.back().is_throttled = throttled.contains(groups[i]);
   }

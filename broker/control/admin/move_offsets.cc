@@ -72,9 +72,8 @@ std::expected<std::vector<Target>, Refusal> targets_of(HandlerContext& context, 
   std::vector<Target> targets;
   for (std::int32_t id = 0; id < queues; ++id) {
     if (move.queue_id >= 0 && id != move.queue_id) continue;
-    auto offset = target_of(context, lookup, move, id);
-    if (!offset) return std::unexpected(std::move(offset).error());
-    targets.push_back({id, *offset});
+    auto offset = GANTRY_TRY(target_of(context, lookup, move, id));
+    targets.push_back({id, offset});
   }
   return targets;
 }

@@ -24,11 +24,10 @@ Result<std::vector<index::QueueEntry>> read(const index::ConsumeQueue& queue, Qu
       static_cast<std::size_t>(std::clamp(count, 0, kEntriesMax)));
   std::size_t got = 0;
   while (got < entries.size()) {
-    const auto n =
-        queue.read(from + static_cast<std::int64_t>(got), std::span(entries).subspan(got));
-    if (!n) return std::unexpected(n.error());
-    if (*n == 0) break;
-    got += *n;
+    const auto n = GANTRY_TRY(
+        queue.read(from + static_cast<std::int64_t>(got), std::span(entries).subspan(got)));
+    if (n == 0) break;
+    got += n;
   }
   entries.resize(got);
   return entries;

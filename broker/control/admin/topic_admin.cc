@@ -81,10 +81,8 @@ Result<protocol::TopicConfig> complete(HandlerContext& context, TopicChange chan
           fmt::format("the static topic needs at least {} queues here", physical + 1));
     }
   }
-  auto attributes = state::alter_topic_attributes(
-      current != nullptr ? &current->attributes : nullptr, change.attributes);
-  if (!attributes) return std::unexpected(std::move(attributes).error());
-  config.attributes = std::move(*attributes);
+  config.attributes = GANTRY_TRY(state::alter_topic_attributes(
+      current != nullptr ? &current->attributes : nullptr, change.attributes));
   if (config.deduplicates()) GANTRY_TRY(check_deduplication(context, config.topic_name));
   // Tools that set the permission on all sets of a cluster must not open one that is not in use.
   const protocol::Placement placement = placement_of(config);
@@ -124,12 +122,10 @@ Result<protocol::SharedQueueMapping> mapping_of(const HandlerContext& context,
                     topic, context.config.broker_name, kScopeBytesMax));
   }
   GANTRY_TRY(state::validate_queue_nums(info.total_queues));
-  auto fixed = detail.fixed_mapping();
-  if (!fixed) return std::unexpected(std::move(fixed).error());
+  auto fixed = GANTRY_TRY(detail.fixed_mapping());
   const auto* const current = context.storage.proposals().find_topic(topic);
-  if (current != nullptr && current->mapping)
-    GANTRY_TRY(check_successor(*current->mapping, *fixed));
-  return protocol::SharedQueueMapping(*std::move(fixed));
+  if (current != nullptr && current->mapping) GANTRY_TRY(check_successor(*current->mapping, fixed));
+  return protocol::SharedQueueMapping(std::move(fixed));
 }
 
 // Appends the topic's POP retry topics to `names`, so that they are deleted with the topic.

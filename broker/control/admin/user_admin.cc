@@ -44,11 +44,9 @@ std::expected<state::UserChange, Refusal> change_of(const protocol::UserInfo& us
                   fmt::format("username '{}': expected 1 to {} characters without whitespace",
                               user.username, kNameBytesMax));
   }
-  const auto is_super = either("userType", user.type, kSuper, kNormal);
-  if (!is_super) return std::unexpected(is_super.error());
-  const auto enabled = either("userStatus", user.status, kEnabled, kDisabled);
-  if (!enabled) return std::unexpected(enabled.error());
-  state::UserChange change{.name = user.username, .is_super = *is_super, .enabled = *enabled};
+  const auto is_super = GANTRY_TRY(either("userType", user.type, kSuper, kNormal));
+  const auto enabled = GANTRY_TRY(either("userStatus", user.status, kEnabled, kDisabled));
+  state::UserChange change{.name = user.username, .is_super = is_super, .enabled = enabled};
   if (user.password && !user.password->empty()) change.password = user.password;
   return change;
 }

@@ -20,18 +20,16 @@ constexpr Logger kAddressLog("registrar");
 Result<std::vector<std::string>> fetch_addresses(const std::string& host_port,
                                                  const std::string& path) {
   constexpr std::size_t kAddressesMax = 64, kShownBytes = 100;
-  const auto response = http::send({.host_port = host_port,
-                                    .path = path,
-                                    .timeout = std::chrono::seconds(3),
-                                    .security = http::ClientSecurity()});
-  if (!response) return std::unexpected(response.error());
-  if (response->status != 200) {
-    return make_error(ErrorCode::kUnavailable, fmt::format("HTTP status {}", response->status));
+  const auto response = GANTRY_TRY(http::send({.host_port = host_port,
+                                               .path = path,
+                                               .timeout = std::chrono::seconds(3),
+                                               .security = http::ClientSecurity()}));
+  if (response.status != 200) {
+    return make_error(ErrorCode::kUnavailable, fmt::format("HTTP status {}", response.status));
   }
-  const auto text = decode_text(response->body);
-  if (!text) return std::unexpected(text.error());
+  const auto text = GANTRY_TRY(decode_text(response.body));
   const auto lines =
-      split_lines(text->substr(std::min(text->find_first_not_of(" \t\r\n"), text->size())));
+      split_lines(text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size())));
   const std::string line = lines.empty() ? "" : lines.front();
   std::vector<std::string> addresses = config::split_list(line);
   const auto is_address = [](const std::string& one) {

@@ -119,18 +119,17 @@ Result<void> MembershipManager::check_address(const raft::Membership& membership
 
 Result<MembershipManager::Plan> MembershipManager::plan_join(const raft::MemberId& uuid,
                                                              const std::string& address) {
-  const auto hello = candidate(uuid, address);
-  if (!hello) return std::unexpected(hello.error());
-  GANTRY_TRY(check_candidate(*hello));
-  if (!address.empty() && address != hello->address) {
+  const auto hello = GANTRY_TRY(candidate(uuid, address));
+  GANTRY_TRY(check_candidate(hello));
+  if (!address.empty() && address != hello.address) {
     const auto there = peers_.hello_at(address);
-    if (!there || there->member_uuid != hello->member_uuid) {
+    if (!there || there->member_uuid != hello.member_uuid) {
       return make_error(ErrorCode::kConflict,
                         fmt::format("member {} advertises the address {}, not {}",
-                                    hello->member_uuid, hello->address, address));
+                                    hello.member_uuid, hello.address, address));
     }
   }
-  raft::Member member{hello->member_uuid, address.empty() ? hello->address : address, 0, false};
+  raft::Member member{hello.member_uuid, address.empty() ? hello.address : address, 0, false};
   raft::Membership next = core().membership();
   if (const raft::Member* known = next.find(member.id)) {
     if (known->address == member.address) return Plan{};

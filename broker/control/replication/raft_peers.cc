@@ -151,9 +151,8 @@ Result<void> RaftPeers::set_address(std::uint16_t port) {
   raft_address_ = net::HostPort{host, port}.text();
   if (!config_.raft_advertised_address.empty()) {
     raft_address_ = config_.raft_advertised_address;
-    auto parsed = net::parse_host_port(raft_address_);
-    if (!parsed) return std::unexpected(parsed.error());
-    host = std::move(parsed->host);
+    auto parsed = GANTRY_TRY(net::parse_host_port(raft_address_));
+    host = std::move(parsed.host);
   }
   http_address_ = net::HostPort{host, http_port_}.text();
   return {};

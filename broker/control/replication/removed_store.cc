@@ -82,17 +82,16 @@ Result<void> RemovalWatch::check_way_back(const raft::Membership& membership) co
 // Checks that the disk has room for a new store beside the old one. A disk that is too full would
 // make this broker delete messages early once it leads.
 Result<void> RemovalWatch::check_capacity() const {
-  const auto space = context_.files.space(context_.config.store_path_commit_log);
-  if (!space) return std::unexpected(space.error());
+  const auto space = GANTRY_TRY(context_.files.space(context_.config.store_path_commit_log));
   const replog::Log& log = context_.storage.log();
   std::int64_t log_bytes = log.end() - log.begin();
   for (const raft_transport::Hello& hello : peers_.trusted_hellos()) {
-    log_bytes = std::max(log_bytes, std::min(hello.log_bytes, space->total_bytes));
+    log_bytes = std::max(log_bytes, std::min(hello.log_bytes, space.total_bytes));
   }
   const std::int64_t needed = log_bytes + 2 * log.file_bytes();
   const int percent = context_.config.disk_max_used_space_ratio;
-  const std::int64_t used = space->total_bytes - space->available_bytes;
-  if (used + needed <= space->total_bytes / 100 * percent) return {};
+  const std::int64_t used = space.total_bytes - space.available_bytes;
+  if (used + needed <= space.total_bytes / 100 * percent) return {};
   return make_error(ErrorCode::kDiskFull,
                     fmt::format("a second store of {} bytes would fill more than {} % of the disk "
                                 "(diskMaxUsedSpaceRatio)",

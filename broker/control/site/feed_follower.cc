@@ -216,24 +216,23 @@ Result<void> FeedFollower::on_range(protocol::Command& response) {
     if (feed_.partial.size() <= kPartialBytesMax) return {};
   }
   if (!feed_.partial.empty()) response.body.insert(0, std::exchange(feed_.partial, {}));
-  const auto range = protocol::read_fields<protocol::FeedRange>(protocol::to_view(response));
-  if (!range) return std::unexpected(range.error());
-  const auto epochs = decode_epochs(range->epochs);
-  const auto membership = decode_membership(range->membership);
-  if (!epochs || !membership || range->from != storage_.log().end().v || range->to < range->from)
+  const auto range =
+      GANTRY_TRY(protocol::read_fields<protocol::FeedRange>(protocol::to_view(response)));
+  const auto epochs = decode_epochs(range.epochs);
+  const auto membership = decode_membership(range.membership);
+  if (!epochs || !membership || range.from != storage_.log().end().v || range.to < range.from)
     return make_error(ErrorCode::kCorrupt, "a range does not continue the log");
-  if (!range->membership.empty()) feed_.membership = *membership;
+  if (!range.membership.empty()) feed_.membership = *membership;
   if (state_may_differ(feed_.membership))
     return make_error(ErrorCode::kBusy, "the state needs a new snapshot");
   const bool is_new_membership = feed_.membership != storage_.replica().committed_membership();
-  role().follow(feed_.membership, static_cast<std::int32_t>(range->level));
-  std::int64_t as_of_ms = range->as_of_ms;
-  if (range->to > range->from) {
-    const auto stored_ms = role().accept(response.body, LogPosition(range->to), *epochs);
-    if (!stored_ms) return std::unexpected(stored_ms.error());
-    if (as_of_ms == 0) as_of_ms = *stored_ms;
+  role().follow(feed_.membership, static_cast<std::int32_t>(range.level));
+  std::int64_t as_of_ms = range.as_of_ms;
+  if (range.to > range.from) {
+    const auto stored_ms = GANTRY_TRY(role().accept(response.body, LogPosition(range.to), *epochs));
+    if (as_of_ms == 0) as_of_ms = stored_ms;
   }
-  fresh_.primary_end = LogPosition(range->end);
+  fresh_.primary_end = LogPosition(range.end);
   if (as_of_ms > 0) fresh_.as_of_ms = as_of_ms;
   feed_.is_flowing = true;
   problem_.clear();

@@ -79,18 +79,17 @@ Result<protocol::OpenedFeed> FeedSource::compare(const protocol::OpenFeedHeader&
   const auto common_below = [&](std::int64_t end) {
     return common_prefix(ours, lineage::lineage_of(named, *terms, LogPosition(end)), is_current);
   };
-  const auto common = common_below(header.end);
-  if (!common) return std::unexpected(common.error());
+  const auto common = GANTRY_TRY(common_below(header.end));
   // After a snapshot, the follower's state can lie beyond a fork that its log has not reached.
-  if (header.applied > header.end && common->v == header.end) {
+  if (header.applied > header.end && common.v == header.end) {
     const auto of_state = common_below(header.applied);
     wants_snapshot = wants_snapshot || (of_state && of_state->v < header.applied);
   }
   const std::int64_t begin = log.begin().v;
   return protocol::OpenedFeed{
-      .common = common->v,
+      .common = common.v,
       .begin = begin,
-      .kept = header.begin <= begin ? std::max(begin, common->v) : begin,
+      .kept = header.begin <= begin ? std::max(begin, common.v) : begin,
       .epochs = encode_epochs(log.epochs().starting_in(LogPosition(0), log.begin())),
       .level = level()};
 }
@@ -171,10 +170,9 @@ Result<void> FeedSource::send(Feed& feed) {
 }
 
 Result<void> FeedSource::prepare_snapshot_piece(Feed& feed) {
-  auto piece = feed.snapshot->bytes.read(feed.snapshot_sent, kRangeBytes);
-  if (!piece) return std::unexpected(piece.error());
-  feed.snapshot_sent += std::ssize(*piece);
-  if (!piece->empty()) feed.unsent = remoting::body_response(*std::move(piece));
+  auto piece = GANTRY_TRY(feed.snapshot->bytes.read(feed.snapshot_sent, kRangeBytes));
+  feed.snapshot_sent += std::ssize(piece);
+  if (!piece.empty()) feed.unsent = remoting::body_response(std::move(piece));
   return {};
 }
 

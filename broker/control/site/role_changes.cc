@@ -154,8 +154,7 @@ PlannedChange plan_switch(const SitePicture& now, const CommandFacts& facts,
   GANTRY_TRY(check_access_parity(now.own, *standby));
   GANTRY_TRY(check_takeover(now, facts, *standby, wanted));
   GANTRY_TRY(check_ready(now, *standby));
-  auto successors = raft::Membership::decode(standby->team);
-  if (!successors) return std::unexpected(successors.error());
+  auto successors = GANTRY_TRY(raft::Membership::decode(standby->team));
   if (!facts.raft_obstacle.empty()) return try_later(facts.raft_obstacle);
   if (wanted.only_checks) return std::nullopt;
   raft::Membership last = now.store.raft_membership;
@@ -164,7 +163,7 @@ PlannedChange plan_switch(const SitePicture& now, const CommandFacts& facts,
                     .kind = raft::Era::Kind::kSwitch,
                     .site = member.site,
                     .wall_ms = now.now_ms},
-                   std::move(successors->members)};
+                   std::move(successors.members)};
   return last;
 }
 

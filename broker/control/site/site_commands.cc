@@ -62,9 +62,8 @@ Result<void> Site::begin_change(const protocol::ChangeSiteHeader& wanted) {
     enter(**next);
     describe(SiteEvent::kPromoted);
   } else if (wanted.action == "rejoin") {
-    const auto era = plan_rejoin(now_, command_facts());
-    if (!era) return std::unexpected(era.error());
-    if (!wanted.only_checks) machine_.allow_rejoin(*era, now_.now_ms, wanted.accepts_loss);
+    const auto era = GANTRY_TRY(plan_rejoin(now_, command_facts()));
+    if (!wanted.only_checks) machine_.allow_rejoin(era, now_.now_ms, wanted.accepts_loss);
   } else {
     return make_error(ErrorCode::kInvalidArgument,
                       "action must be switch, promote, drill or rejoin");

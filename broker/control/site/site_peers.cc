@@ -177,10 +177,9 @@ void SitePeers::hear(protocol::SiteStatus status) {
 }
 
 Result<void> SitePeers::take(protocol::SiteStatus status, const std::string& address) {
-  auto membership = decode_membership(status.encoded_membership);
-  if (!membership) return std::unexpected(membership.error());
+  auto membership = GANTRY_TRY(decode_membership(status.encoded_membership));
   const bool is_local = status.member.site == own_.member.site;
-  SitePeer peer{std::move(status), *std::move(membership), is_local, address,
+  SitePeer peer{std::move(status), std::move(membership), is_local, address,
                 context_.clock.steady_us()};
   if (peer.member.id == own_.member.id)
     return make_error(ErrorCode::kConflict, "one of the two stores is a copy of the other");

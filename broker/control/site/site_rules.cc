@@ -73,11 +73,10 @@ Result<void> check_access_parity(const SitePeer& standby, const SitePeer& primar
 
 Result<std::vector<lineage::TermBegin>> terms_in(const protocol::OpenFeedHeader& header) {
   if (!header.terms.empty()) return lineage::decode_terms(header.terms);
-  const auto epochs = decode_epochs(header.epochs);
-  if (!epochs) return std::unexpected(epochs.error());
+  const auto epochs = GANTRY_TRY(decode_epochs(header.epochs));
   std::vector<lineage::TermBegin> terms;
   const std::string_view times = header.term_starts;
-  for (const raft::Epoch& epoch : *epochs) {
+  for (const raft::Epoch& epoch : epochs) {
     terms.push_back({epoch.term, epoch.start});
     const std::string key = fmt::format(";{}:", epoch.start.v);
     if (const std::size_t at = times.find(key); at != std::string_view::npos) {

@@ -44,10 +44,9 @@ Result<bool> Surplus::save(LogPosition fork, bool accepts_loss) {
             log.begin() - fork));
   }
   GANTRY_TRY(io::create_directories_durably(context_.files, folder_));
-  auto file = context_.files.open(draft_, io::OpenMode::kCreate);
-  if (!file) return std::unexpected(file.error());
-  GANTRY_TRY((*file)->truncate(0));
-  job_ = std::make_unique<Job>(fork, std::max(fork, log.begin()), log.end(), *std::move(file),
+  auto file = GANTRY_TRY(context_.files.open(draft_, io::OpenMode::kCreate));
+  GANTRY_TRY(file->truncate(0));
+  job_ = std::make_unique<Job>(fork, std::max(fork, log.begin()), log.end(), std::move(file),
                                std::make_unique<replog::CatchUpReader>(
                                    context_.loop, log.files(), context_.clock,
                                    replog::CatchUpReader::Options{.range_bytes = 2 << 20}));
@@ -118,12 +117,11 @@ std::vector<std::string> Surplus::files() const {
 Result<std::string> Surplus::read(std::string_view file, std::int64_t offset) const {
   if (std::ranges::count(files(), file) == 0 || offset < 0)
     return make_error(ErrorCode::kNotFound, "this member has no such surplus file or offset");
-  const auto opened = context_.files.open(fmt::format("{}/{}", folder_, file), io::OpenMode::kRead);
-  if (!opened) return std::unexpected(opened.error());
+  const auto opened =
+      GANTRY_TRY(context_.files.open(fmt::format("{}/{}", folder_, file), io::OpenMode::kRead));
   std::string bytes(1U << 20, '\0');
-  const auto size = (*opened)->read_at(offset, bytes);
-  if (!size) return std::unexpected(size.error());
-  bytes.resize(*size);
+  const auto size = GANTRY_TRY(opened->read_at(offset, bytes));
+  bytes.resize(size);
   return bytes;
 }
 

@@ -260,8 +260,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
       .is_cancelled = [call] { return call->is_cancelled(); },
       .client = hashed_key(call->caller.client_id)};
   if (of_lites) {
-    if (const auto bound = find_lite_group(context, wanted.group, topic); !bound)
-      return std::unexpected(bound.error());
+    GANTRY_TRY(find_lite_group(context, wanted.group, topic));
     context.messaging.lite_subscribing.note_alive({wanted.group, call->caller.client_id});
     wanted.lite_consumer = has_all_lites(*group) ? kEveryLite : call->caller.client_id;
   }

@@ -30,13 +30,12 @@ Result<Route> route_of(const Result<protocol::Command>& answer) {
   if (answer->code == protocol::to_int(protocol::ResponseCode::kTopicNotExist)) return Route();
   if (answer->code != 0)
     return make_error(ErrorCode::kUnavailable, answer->remark.value_or("refused"));
-  const auto data = protocol::TopicRouteData::from_json(answer->body);
-  if (!data) return std::unexpected(data.error());
+  const auto data = GANTRY_TRY(protocol::TopicRouteData::from_json(answer->body));
   Route route;
-  for (const protocol::QueueData& queues : data->queue_datas) {
-    const auto broker = std::ranges::find(data->broker_datas, queues.broker_name,
+  for (const protocol::QueueData& queues : data.queue_datas) {
+    const auto broker = std::ranges::find(data.broker_datas, queues.broker_name,
                                           &protocol::BrokerData::broker_name);
-    if (broker == data->broker_datas.end() || broker->broker_addrs.empty()) continue;
+    if (broker == data.broker_datas.end() || broker->broker_addrs.empty()) continue;
     route.sets.push_back({queues.broker_name, broker->broker_addrs.begin()->second});
     set_queues(route.sets.back(), queues, queues.perm);
     route.sets.back().deduplicates = (queues.topic_sys_flag & protocol::kTopicSysFlagDedup) != 0;

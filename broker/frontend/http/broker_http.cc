@@ -166,9 +166,9 @@ BrokerHttp::~BrokerHttp() {
 }
 
 Result<void> BrokerHttp::listen() {
-  const auto port = impl_->server_.listen(impl_->config_.http_address, impl_->config_.http_port);
-  if (!port) return std::unexpected(port.error());
-  impl_->port_ = static_cast<std::uint16_t>(*port);
+  const auto port =
+      GANTRY_TRY(impl_->server_.listen(impl_->config_.http_address, impl_->config_.http_port));
+  impl_->port_ = static_cast<std::uint16_t>(port);
   return impl_->further_exporters_.start(impl_->config_, impl_->metrics_.registry());
 }
 

@@ -28,9 +28,8 @@ Result<void> MetricExporters::start(const config::BrokerConfig& config,
     prometheus_ = std::make_unique<http::HttpServer>(http::HttpServerOptions{.threads = 1});
     http::mount_registry(*prometheus_, "/metrics", registry);
     const std::string& host = config.metrics_prom_host;
-    const auto port =
-        prometheus_->listen(host.empty() ? config.http_address : host, config.metrics_prom_port);
-    if (!port) return std::unexpected(port.error());
+    GANTRY_TRY(
+        prometheus_->listen(host.empty() ? config.http_address : host, config.metrics_prom_port));
   }
   if (config.metrics_exporter != config::MetricsExporter::kGrpcOtlp ||
       config.metrics_otlp_target.empty()) {

@@ -35,15 +35,14 @@ void on_read_log(RemotingContext& context, Exchange& exchange,
 
 Result<Command> on_read_state(RemotingContext& context, Exchange& /*exchange*/,
                               const protocol::ReadStateHeader& header) {
-  const auto found = header.end < 0 ? context.backups.take_snapshot()
-                                    : context.backups.find_snapshot(LogPosition(header.end));
-  if (!found) return std::unexpected(found.error());
-  const auto& [begin, end, term, membership, terms, body, segments] = **found;
+  const auto found =
+      GANTRY_TRY(header.end < 0 ? context.backups.take_snapshot()
+                                : context.backups.find_snapshot(LogPosition(header.end)));
+  const auto& [begin, end, term, membership, terms, body, segments] = *found;
   if (header.offset < 0 || header.offset > body.size())
     return make_error(ErrorCode::kInvalidArgument, "the offset is outside the snapshot");
-  auto piece = body.read(header.offset, protocol::kBackupPieceBytes);
-  if (!piece) return std::unexpected(std::move(piece).error());
-  return body_response(*std::move(piece))
+  auto piece = GANTRY_TRY(body.read(header.offset, protocol::kBackupPieceBytes));
+  return body_response(std::move(piece))
       .with("begin", begin.v)
       .with("end", end.v)
       .with("bytes", body.size())

@@ -76,11 +76,8 @@ Verdict check_lite_pop(const RemotingContext& context, const protocol::PopLiteHe
     return refuse(ResponseCode::kTopicNotExist, Cause::kNoTopic,
                   fmt::format("topic [{}] not exist, apply first please!", header.topic));
   }
-  if (const auto topic = find_lite_parent(context, header.topic); !topic)
-    return std::unexpected(topic.error());
-  if (const auto group = find_lite_group(context, header.group, header.topic); !group) {
-    return std::unexpected(group.error());
-  }
+  GANTRY_TRY(find_lite_parent(context, header.topic));
+  GANTRY_TRY(find_lite_group(context, header.group, header.topic));
   return {};
 }
 

@@ -14,9 +14,8 @@ using protocol::QuotaKind;
 constexpr std::size_t kQuotasMax = 1000;  // limited because each quota adds its own metrics
 
 Result<protocol::Quota> checked_quota(const RemotingContext& context, std::string_view body) {
-  const auto spec = protocol::QuotaSpec::from_json(body);
-  if (!spec) return std::unexpected(spec.error());
-  auto quota = protocol::Quota::of(*spec);
+  const auto spec = GANTRY_TRY(protocol::QuotaSpec::from_json(body));
+  auto quota = protocol::Quota::of(spec);
   if (!quota || !quota->has_limits()) return quota;
   if (quota->kind == QuotaKind::kUser && !context.config.authentication_enabled) {
     return make_error(ErrorCode::kInvalidArgument,

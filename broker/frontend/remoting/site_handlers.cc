@@ -61,9 +61,8 @@ void on_change_site(RemotingContext& context, Exchange& exchange,
 
 Result<protocol::Command> on_read_surplus(RemotingContext& context, Exchange& /*exchange*/,
                                           const protocol::ReadSurplusHeader& header) {
-  auto bytes = context.site_member.surplus().read(header.file, header.offset);
-  if (!bytes) return std::unexpected(bytes.error());
-  return body_response(*std::move(bytes));
+  auto bytes = GANTRY_TRY(context.site_member.surplus().read(header.file, header.offset));
+  return body_response(std::move(bytes));
 }
 
 constexpr RequestTraits kSiteLink{.is_site_link = true};

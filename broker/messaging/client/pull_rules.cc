@@ -26,9 +26,8 @@ std::unexpected<PullRefusal> forbid(Forbidden what, std::string remark) {
 std::expected<MessageFilter, PullRefusal> filter_of(const MessagingContext& context,
                                                     const protocol::SubscriptionData& data) {
   if (data.is_tag_type()) return MessageFilter(data);
-  auto expression = parse_sql(context, data);
-  if (!expression) return std::unexpected(std::move(expression).error());
-  return MessageFilter(*std::move(expression));
+  auto expression = GANTRY_TRY(parse_sql(context, data));
+  return MessageFilter(std::move(expression));
 }
 
 std::expected<MessageFilter, PullRefusal> request_filter(const MessagingContext& context,

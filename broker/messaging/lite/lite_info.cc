@@ -84,13 +84,12 @@ protocol::BrokerLiteInfo broker_lite_info(const MessagingContext& context,
 
 std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const MessagingContext& context,
                                                                     std::string_view topic) {
-  const auto config = find_lite_parent(context, topic);
-  if (!config) return std::unexpected(config.error());
+  const auto config = GANTRY_TRY(find_lite_parent(context, topic));
   const state::LiteTable& table = context.storage.state().lites();
   const auto* const lites = table.of(topic);
   return protocol::ParentTopicInfo{
       .topic = std::string(topic),
-      .expiration_minutes = static_cast<std::int32_t>(lite_expiration_minutes(**config)),
+      .expiration_minutes = static_cast<std::int32_t>(lite_expiration_minutes(*config)),
       .groups = groups_of(context, topic),
       .lites = lites == nullptr ? 0 : narrow(lites->size()),
       .queues = narrow(table.size())};
@@ -99,9 +98,7 @@ std::expected<protocol::ParentTopicInfo, Refusal> parent_topic_info(const Messag
 std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingContext& context,
                                                                 std::string_view topic,
                                                                 std::string_view lite) {
-  if (const auto config = find_lite_parent(context, topic); !config) {
-    return std::unexpected(config.error());
-  }
+  GANTRY_TRY(find_lite_parent(context, topic));
   protocol::LiteTopicInfo info;
   info.topic = topic;
   info.lite = lite;
@@ -124,12 +121,8 @@ std::expected<protocol::LiteTopicInfo, Refusal> lite_topic_info(const MessagingC
 std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
     const MessagingContext& context, const LiteSubscribing& subscribing, std::string_view topic,
     std::string_view group, std::string_view client, std::size_t max) {
-  if (const auto config = find_lite_parent(context, topic); !config) {
-    return std::unexpected(config.error());
-  }
-  if (const auto config = find_lite_group(context, group, topic); !config) {
-    return std::unexpected(config.error());
-  }
+  GANTRY_TRY(find_lite_parent(context, topic));
+  GANTRY_TRY(find_lite_group(context, group, topic));
   protocol::LiteClientInfo info;
   info.topic = topic;
   info.group = group;
@@ -149,11 +142,10 @@ std::expected<protocol::LiteClientInfo, Refusal> lite_client_info(
 std::expected<protocol::LiteGroupInfo, Refusal> lite_group_info(const MessagingContext& context,
                                                                 std::string_view group,
                                                                 std::string_view lite) {
-  const auto config = find_lite_group(context, group, {});
-  if (!config) return std::unexpected(config.error());
+  const auto config = GANTRY_TRY(find_lite_group(context, group, {}));
   protocol::LiteGroupInfo info;
   info.group = group;
-  info.topic = lite_topic_of(**config);
+  info.topic = lite_topic_of(*config);
   info.lite = std::string(lite);
   info.offsets.emplace();
   info.lag = -1;

@@ -502,9 +502,8 @@ tier::Found<QueueOffset> PopReader::begin_of(const PopRequest& request, const Po
   }
   const QueueOffset last = std::max(stored.min, stored.max - 1);
   const auto& [group, topic, queue_id] = queue.of;
-  const auto begin = offsets_.begin_of_new_group(group, topic, queue_id);
-  if (!begin) return std::unexpected(begin.error());
-  return std::min(last, begin->value_or(last));
+  const auto begin = GANTRY_TRY(offsets_.begin_of_new_group(group, topic, queue_id));
+  return std::min(last, begin.value_or(last));
 }
 
 // Whether more messages can be popped from the queue. A queue with many unacknowledged messages

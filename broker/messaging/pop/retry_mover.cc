@@ -146,11 +146,10 @@ Verdict RetryMover::copy(const Move& move, const protocol::RecordView& record) {
   } else if (is_of_another_group(move, properties)) {
     return {};
   }
-  const auto topic = move.toward == Toward::kPull ? topics_.retry_topic(move.group, 1)
-                                                  : pop_destination(move, properties);
-  if (!topic) return std::unexpected(topic.error());
-  const std::string name = (*topic)->topic_name, text = properties.text();
-  if (((*topic)->perm & protocol::kPermWrite) == 0) {
+  const auto topic = GANTRY_TRY(move.toward == Toward::kPull ? topics_.retry_topic(move.group, 1)
+                                                             : pop_destination(move, properties));
+  const std::string name = topic->topic_name, text = properties.text();
+  if ((topic->perm & protocol::kPermWrite) == 0) {
     return refuse(protocol::ResponseCode::kNoPermission, Cause::kNotWritable,
                   "topic " + name + " is not writable");
   }

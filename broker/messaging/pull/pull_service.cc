@@ -160,9 +160,7 @@ std::expected<void, PullRefusal> PullService::admit(PullPlace& pull) {
   PullPermit permit;
   if (!is_known) {
     pull.admitted_at = 0;
-    const auto allowed = rules_.may_pull(request);
-    if (!allowed) return std::unexpected(allowed.error());
-    permit = *allowed;
+    permit = GANTRY_TRY(rules_.may_pull(request));
   }
   resolve(pull);
   const bool has_offset = pull.resolved.offsets != nullptr && pull.resolved.offsets->is_plain();
@@ -174,9 +172,7 @@ std::expected<void, PullRefusal> PullService::admit(PullPlace& pull) {
     if (!admitted) return std::unexpected(refusal_of(admitted.error()));
   }
   if (is_known) return {};
-  auto filter = rules_.filter_for(request);
-  if (!filter) return std::unexpected(std::move(filter).error());
-  pull.filter = *std::move(filter);
+  pull.filter = GANTRY_TRY(rules_.filter_for(request));
   if (permit.is_new_group) {
     groups_.find_or_create(request.group, request.user);
   } else if (!request.may_read) {

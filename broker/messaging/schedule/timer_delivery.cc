@@ -316,9 +316,8 @@ Result<void> TimerDelivery::postpone(const protocol::RecordView& stored,
   message.queue_id = kTimerQueue;
   message.properties = properties;
   message.step = storage::TimerStep{timer.position};
-  const auto appended = appender_.append(message);
-  if (!appended) return std::unexpected(appended.error());
-  uncommitted_.add(appended->end, out_ms);
+  const auto appended = GANTRY_TRY(appender_.append(message));
+  uncommitted_.add(appended.end, out_ms);
   uncommitted_from_ms_ = std::min(uncommitted_from_ms_, out_ms);
   return {};
 }
@@ -355,16 +354,15 @@ Result<std::vector<StoredTimer>> TimerDelivery::next_stored(QueueOffset& from, L
   const QueueOffset end = from + std::min(queue->max() - from, entries_max);
   std::size_t bytes = 0;
   for (QueueOffset at = from; at < end && found.size() < max && bytes < kLookupBytesMax; ++at) {
-    const auto entry = queue->at(at);
-    if (!entry) return std::unexpected(entry.error());
-    if (entry->position >= limit) break;
+    const auto entry = GANTRY_TRY(queue->at(at));
+    if (entry.position >= limit) break;
     const TimerEntry timer =
-        storage::timer_entry(*entry).value_or(TimerEntry{{0, entry->position}, entry->size, false});
-    const bool over = entry->blank() || timer.key.position < moved_below_ ||
+        storage::timer_entry(entry).value_or(TimerEntry{{0, entry.position}, entry.size, false});
+    const bool over = entry.blank() || timer.key.position < moved_below_ ||
                       (timer.key.out_ms > 0 && !waits(timer));
     if (!over) {
       found.push_back({at, timer});
-      bytes += static_cast<std::size_t>(entry->size);
+      bytes += static_cast<std::size_t>(entry.size);
     }
     if (found.empty()) from = at + 1;
   }
@@ -451,11 +449,10 @@ Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size
   for (auto slot = index.slot_from(0); slot;
        slot = index.slot_from(*slot + storage::TimerIndex::kSlotMs)) {
     for (QueueOffset at(0);;) {
-      const auto count = index.read(*slot, at, entries);
-      if (!count) return std::unexpected(count.error());
-      if (*count == 0) break;
+      const auto count = GANTRY_TRY(index.read(*slot, at, entries));
+      if (count == 0) break;
       if (first.size() == max && entries[0].key.position > first.rbegin()->first) break;
-      for (const TimerEntry& timer : std::span(entries).first(*count)) {
+      for (const TimerEntry& timer : std::span(entries).first(count)) {
         if (waits(timer)) first.emplace(timer.key.position, timer);
         if (first.size() > max) first.erase(std::prev(first.end()));
       }

@@ -53,16 +53,15 @@ Result<bool> TimerWindow::fill(const state::TimerTable& progress) {
   }
   std::array<TimerEntry, kTimerEntriesPerRead> entries;
   for (int i = 0; i < kReadsPerFill; ++i) {
-    const auto count = index_.read(part_->slot, part_->at, entries);
-    if (!count) return std::unexpected(count.error());
-    if (*count == 0) {
+    const auto count = GANTRY_TRY(index_.read(part_->slot, part_->at, entries));
+    if (count == 0) {
       Part part = *std::exchange(part_, std::nullopt);
       known_to_ms_ = part.end_ms;
       heap_.insert(heap_.end(), part.found.begin(), part.found.end());
       std::ranges::make_heap(heap_, later);
       return true;
     }
-    for (const TimerEntry& timer : std::span(entries).first(*count)) {
+    for (const TimerEntry& timer : std::span(entries).first(count)) {
       if (timer.key.out_ms >= known_to_ms_ && timer.key.out_ms < part_->end_ms &&
           progress.waits(timer.key)) {
         part_->found.push_back(timer);

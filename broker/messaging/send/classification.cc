@@ -68,9 +68,8 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
   Target& target = placement.target;
   if (!send.batch && properties.sharding) target.type = MessageType::kFifo;
   if (state::is_retry_topic(send.topic)) {
-    const auto dead = is_dead(send);
-    if (!dead) return std::unexpected(dead.error());
-    if (*dead) {
+    const auto dead = GANTRY_TRY(is_dead(send));
+    if (dead) {
       placement = {{dlq_topic_, 0, target.type}, Delivery::kDead};
       return {};
     }
@@ -81,9 +80,7 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
     placement.lite = properties.lite;
   } else if (!properties.light_queues.empty() && dispatches_to_light_queues(context_, send.topic) &&
              !was_dispatched(properties.dispatch_mark, properties.light_queues, send.topic)) {
-    auto light_queues = light_queues_of(send, properties);
-    if (!light_queues) return std::unexpected(light_queues.error());
-    placement.light_queues = *std::move(light_queues);
+    placement.light_queues = GANTRY_TRY(light_queues_of(send, properties));
   }
   // Priorities, transactions and delays do not apply to a batch.
   if (send.batch) return {};
@@ -112,10 +109,9 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
   } else if (properties.delay_level > 0) {
     placement.delivery = Delivery::kDelayed;
   } else if (properties.timer.waits()) {
-    const auto out_ms = timer_out_ms(properties.timer);
-    if (!out_ms) return std::unexpected(out_ms.error());
-    placement.out_ms = *out_ms;
-    if (*out_ms > 0) placement.delivery = Delivery::kTimer;
+    const auto out_ms = GANTRY_TRY(timer_out_ms(properties.timer));
+    placement.out_ms = out_ms;
+    if (out_ms > 0) placement.delivery = Delivery::kTimer;
   }
   return {};
 }

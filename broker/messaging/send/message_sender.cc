@@ -107,9 +107,8 @@ std::expected<Sent, SendRefusal> MessageSender::send(const SendRequest& send) {
   }
   // Sending can auto-create topics and a group. Check first, so a refused send creates nothing.
   GANTRY_TRY(check({&send, 1}));
-  const auto topic = topics_.for_send(send);
-  if (!topic) return std::unexpected(topic.error());
-  return send_to(send, **topic);
+  const auto topic = GANTRY_TRY(topics_.for_send(send));
+  return send_to(send, *topic);
 }
 
 std::expected<void, SendRefusal> MessageSender::check(std::span<const SendRequest> sends) {
@@ -117,9 +116,8 @@ std::expected<void, SendRefusal> MessageSender::check(std::span<const SendReques
   DryRun& run = dry_run_.emplace(DryRun{topics_.preview()});
   auto verdict = [&]() -> std::expected<void, SendRefusal> {
     for (const SendRequest& send : sends) {
-      const auto topic = run.topics.for_send(send);
-      if (!topic) return std::unexpected(topic.error());
-      GANTRY_TRY(send_to(send, **topic));
+      const auto topic = GANTRY_TRY(run.topics.for_send(send));
+      GANTRY_TRY(send_to(send, *topic));
     }
     if (run.total <= run.largest) return {};
     const auto admitted = appender_.ensure_capacity(run.largest, run.total);
@@ -198,9 +196,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_message(
   ClientProperties properties = rewrite_properties(message.properties, broker_properties(), ids_,
                                                    context_.clock, properties_);
   if (digest) {
-    const auto original = deduplicator_.find(send.topic, message, *digest);
-    if (!original) return std::unexpected(original.error());
-    if (*original) return sent_before(**original);
+    const auto original = GANTRY_TRY(deduplicator_.find(send.topic, message, *digest));
+    if (original) return sent_before(*original);
   }
   Placement placement{batch_target != nullptr
                           ? *batch_target
@@ -213,7 +210,8 @@ std::expected<Sent, SendRefusal> MessageSender::send_message(
   if (digest || placement.delivery != Delivery::kImmediate || drops_transaction) {
     // Copy the key, because it points into properties_, which is about to change.
     properties.uniq_key = uniq_key_.assign(properties.uniq_key);
-    if (drops_transaction) edit(properties_, [](auto& p) { p.erase(protocol::property::kTranMsg); });
+    if (drops_transaction)
+      edit(properties_, [](auto& p) { p.erase(protocol::property::kTranMsg); });
     if (digest) digest->append_to(properties_);
     GANTRY_TRY(redirect(properties, placement));
   }
@@ -295,10 +293,9 @@ Result<Appended> MessageSender::append(const SendRequest& send, const protocol::
                                 .light_queues = placement.light_queues,
                                 .store_ms = placement.target.store_ms};
   if (dry_run_) {
-    const auto size = appender_.check(message);
-    if (!size) return std::unexpected(size.error());
-    dry_run_->largest = std::max(dry_run_->largest, *size);
-    dry_run_->total += *size;
+    const auto size = GANTRY_TRY(appender_.check(message));
+    dry_run_->largest = std::max(dry_run_->largest, size);
+    dry_run_->total += size;
     return Appended();
   }
   if (placement.delivery == Delivery::kTimer) return timers_.append(message, placement.out_ms);

@@ -112,8 +112,7 @@ Verdict RetryService::create_for(const SendBackRequest& message, const Rules& ru
   TopicResolver preview = topics_.preview();
   for (TopicResolver* const topics : {&preview, &topics_}) {
     if (rules.creates) {
-      if (const auto found = rules_for(message, *topics); !found)
-        return std::unexpected(found.error());
+      GANTRY_TRY(rules_for(message, *topics));
     }
     if (!is_dead) continue;
     const auto dlq = topics->dlq_topic(message.group);

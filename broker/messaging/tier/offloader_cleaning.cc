@@ -44,9 +44,8 @@ bool Offloader::erase_former_points(const state::TierSettings& settings) {
                             "tierPlace has another owner now");
         Stranded stranded;
         for (const auto& [id, folder] : folders) {
-          const auto kept = backup::erase_former_points(*folder, live);
-          if (!kept) return std::unexpected(kept.error());
-          for (const backup::RecoveryPoint& point : *kept)
+          const auto kept = GANTRY_TRY(backup::erase_former_points(*folder, live));
+          for (const backup::RecoveryPoint& point : kept)
             stranded.push_back({id, point.manifest, point.made_ms});
           GANTRY_TRY(bucket_.remove_folder(reserve_folder(id)));
         }

@@ -19,12 +19,10 @@ Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, buck
   // empty prefix is normal.
   claim.has_segments = false;
   GANTRY_TRY(tier::claim_prefix(bucket, claim));
-  const auto objects = staged.list(upload + '/');
-  if (!objects) return std::unexpected(objects.error());
-  for (const bucket::Object& object : *objects) {
-    const auto bytes = staged.get(object.name);
-    if (!bytes) return std::unexpected(bytes.error());
-    GANTRY_TRY(bucket.put(object.name, *bytes));
+  const auto objects = GANTRY_TRY(staged.list(upload + '/'));
+  for (const bucket::Object& object : objects) {
+    const auto bytes = GANTRY_TRY(staged.get(object.name));
+    GANTRY_TRY(bucket.put(object.name, bytes));
   }
   return staged.remove_folder(upload + '/');
 }
@@ -32,13 +30,12 @@ Result<void> move_staged(bucket::Bucket& staged, const std::string& upload, buck
 // Lists the segments that a restore from a backup has left in the local folder `staged` for upload.
 // Removes the folder if it is empty.
 Result<std::deque<std::string>> list_staged(bucket::Bucket& staged) {
-  const auto objects = staged.list("");
-  if (!objects) return std::unexpected(objects.error());
+  const auto objects = GANTRY_TRY(staged.list(""));
   std::deque<std::string> uploads;
-  for (const auto& [upload, bytes] : tier::sizes_by_upload(*objects)) {
+  for (const auto& [upload, bytes] : tier::sizes_by_upload(objects)) {
     if (upload.contains("/segments/")) uploads.push_back(upload);
   }
-  if (objects->empty()) GANTRY_TRY(staged.remove_folder(""));
+  if (objects.empty()) GANTRY_TRY(staged.remove_folder(""));
   return uploads;
 }
 

@@ -180,7 +180,7 @@ MISTAKES = [
     Mistake(
         "a takeover erases the last copy of lost messages",
         "libs/backup/recovery_points.cc",
-        "if («kept->stranded.empty()» && !objects.empty())",
+        "if («kept.stranded.empty()» && !objects.empty())",
         "true",
         needs="tiering,promotions",
     ),

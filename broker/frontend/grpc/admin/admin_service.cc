@@ -90,10 +90,9 @@ void run(Outcome<Response> (*handle)(Cluster&, const Request&), AdminService& ad
   if (!request) return;
   admin.ask_cluster(
       call, [handle, request = *std::move(request)](Cluster& cluster) -> Outcome<std::string> {
-        auto response = handle(cluster, request);
-        if (!response) return std::unexpected(response.error());
-        set_ok(*response->mutable_status());
-        return frame_of(*response);
+        auto response = GANTRY_TRY(handle(cluster, request));
+        set_ok(*response.mutable_status());
+        return frame_of(response);
       });
 }
 

@@ -30,9 +30,8 @@ Outcome<protocol::TopicRouteData> Cluster::route(const std::string& topic) {
 
 Outcome<std::vector<protocol::BrokerData>> Cluster::sets(const std::string& topic) {
   if (!topic.empty()) {
-    const auto found = route(topic);
-    if (!found) return std::unexpected(found.error());
-    return found->broker_datas;
+    const auto found = GANTRY_TRY(route(topic));
+    return found.broker_datas;
   }
   const auto all = names_.cluster_info();
   if (!all) return failed(all.error().message);
@@ -44,11 +43,10 @@ Outcome<std::vector<protocol::BrokerData>> Cluster::sets(const std::string& topi
 }
 
 Outcome<Cluster::Leaders> Cluster::leaders(const std::string& topic) {
-  const auto found = sets(topic);
-  if (!found) return std::unexpected(found.error());
-  if (found->empty()) return failed("the NameServer knows no broker of the cluster " + name_);
+  const auto found = GANTRY_TRY(sets(topic));
+  if (found.empty()) return failed("the NameServer knows no broker of the cluster " + name_);
   Leaders addresses;
-  for (const protocol::BrokerData& set : *found) {
+  for (const protocol::BrokerData& set : found) {
     const auto address = client::master_address(set);
     if (!address)
       return failed(fmt::format("the broker set {} has no leader at the moment", set.broker_name));

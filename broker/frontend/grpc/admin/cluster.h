@@ -43,9 +43,8 @@ class Cluster {
 
   template <class Body>
   Outcome<Body> ask(const std::string& address, protocol::Command request) {
-    const auto json = call(address, std::move(request));
-    if (!json) return std::unexpected(json.error());
-    auto body = json->empty() ? Body() : Body::from_json(*json);
+    const auto json = GANTRY_TRY(call(address, std::move(request)));
+    auto body = json.empty() ? Body() : Body::from_json(json);
     if (!body) return std::unexpected(Problem{wire::INTERNAL_SERVER_ERROR, body.error().message});
     return *std::move(body);
   }
@@ -54,13 +53,11 @@ class Cluster {
   // respond, because a partial result would look complete.
   template <class Body>
   Outcome<BySet<Body>> ask_all(const std::string& topic, const protocol::Command& request) {
-    const auto sets = leaders(topic);
-    if (!sets) return std::unexpected(sets.error());
+    const auto sets = GANTRY_TRY(leaders(topic));
     BySet<Body> bodies;
-    for (const auto& [name, address] : *sets) {
-      auto body = ask<Body>(address, request);
-      if (!body) return std::unexpected(body.error());
-      bodies.emplace(name, *std::move(body));
+    for (const auto& [name, address] : sets) {
+      auto body = GANTRY_TRY(ask<Body>(address, request));
+      bodies.emplace(name, std::move(body));
     }
     return bodies;
   }

@@ -45,17 +45,15 @@ wire::Consumer consumer_of(const protocol::ClientConnection& client, wire::Model
 }
 
 Outcome<Group> find_group(Cluster& cluster, const std::string& name, const std::string& topic) {
-  const auto leaders = cluster.leaders(topic);
-  if (!leaders) return std::unexpected(leaders.error());
+  const auto leaders = GANTRY_TRY(cluster.leaders(topic));
   Group group{name};
-  for (const auto& [set, address] : *leaders) {
-    auto online = cluster.ask<protocol::ConsumerConnection>(
-        address,
-        make_request(RequestCode::kGetConsumerConnectionList, protocol::ConsumerGroupHeader{name}));
-    if (!online) return std::unexpected(online.error());
-    group.subscriptions.merge(online->subscription_table);
-    const bool broadcasts = online->message_model == protocol::MessageModel::kBroadcasting;
-    for (const protocol::ClientConnection& client : online->connection_set) {
+  for (const auto& [set, address] : leaders) {
+    auto online = GANTRY_TRY(cluster.ask<protocol::ConsumerConnection>(
+        address, make_request(RequestCode::kGetConsumerConnectionList,
+                              protocol::ConsumerGroupHeader{name})));
+    group.subscriptions.merge(online.subscription_table);
+    const bool broadcasts = online.message_model == protocol::MessageModel::kBroadcasting;
+    for (const protocol::ClientConnection& client : online.connection_set) {
       group.model = broadcasts ? wire::BROADCASTING : wire::CLUSTERING;
       group.members.insert({client.client_id, {consumer_of(client, group.model), address}});
     }
@@ -70,17 +68,14 @@ Outcome<std::vector<Group>> find_groups(Cluster& cluster, const wire::RelationsR
   if (topic.empty()) {
     names.insert(wanted);
   } else {
-    const auto sets = cluster.ask_all<protocol::GroupList>(
-        topic, make_request(RequestCode::kQueryTopicConsumeByWho, protocol::TopicHeader{topic}));
-    if (!sets) return std::unexpected(sets.error());
-    for (const auto& [set, list] : *sets) names.insert(list.groups.begin(), list.groups.end());
+    const auto sets = GANTRY_TRY(cluster.ask_all<protocol::GroupList>(
+        topic, make_request(RequestCode::kQueryTopicConsumeByWho, protocol::TopicHeader{topic})));
+    for (const auto& [set, list] : sets) names.insert(list.groups.begin(), list.groups.end());
   }
   std::vector<Group> groups;
   for (const std::string& name : names) {
     if (!wanted.empty() && name != wanted) continue;
-    auto group = find_group(cluster, name, topic);
-    if (!group) return std::unexpected(group.error());
-    groups.push_back(*std::move(group));
+    groups.push_back(GANTRY_TRY(find_group(cluster, name, topic)));
   }
   return groups;
 }
@@ -102,9 +97,8 @@ Outcome<ConsumerRunningInfo> ask_member(Cluster& cluster, const Group& group, co
 }
 
 Outcome<ConsumerRunningInfo> ask_client(Cluster& cluster, const auto& request, bool with_stack) {
-  const auto group = find_group(cluster, request.group().name(), {});
-  if (!group) return std::unexpected(group.error());
-  return ask_member(cluster, *group, request.client_id(), with_stack);
+  const auto group = GANTRY_TRY(find_group(cluster, request.group().name(), {}));
+  return ask_member(cluster, group, request.client_id(), with_stack);
 }
 
 // Asks client `id` for its subscriptions. If it does not respond, returns those of its group.
@@ -178,12 +172,11 @@ Outcome<void> keep_subscribers_of_lite(Cluster& cluster, const wire::ConsumersRe
                                        Group& group) {
   const std::string& topic = request.topic().name();
   if (topic.empty()) return bad_request("a liteTopic requires its parent topic");
-  const auto sets = cluster.ask_all<protocol::LiteTopicInfo>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::LiteTopicInfo>(
       topic, make_request(RequestCode::kGetLiteTopicInfo,
-                          protocol::LiteTopicHeader{.topic = topic, .lite = request.lite()}));
-  if (!sets) return std::unexpected(sets.error());
+                          protocol::LiteTopicHeader{.topic = topic, .lite = request.lite()})));
   Names ids;
-  for (const auto& [set, info] : *sets) {
+  for (const auto& [set, info] : sets) {
     for (const protocol::LiteSubscriber& subscriber : info.subscribers) {
       if (subscriber.group == group.name) ids.insert(subscriber.client_id);
     }
@@ -197,32 +190,29 @@ Outcome<void> keep_subscribers_of_lite(Cluster& cluster, const wire::ConsumersRe
 Outcome<wire::ConsumersResponse> list_consumers(Cluster& cluster,
                                                 const wire::ConsumersRequest& request) {
   const std::string& topic = request.topic().name();
-  auto group = find_group(cluster, request.group().name(), topic);
-  if (!group) return std::unexpected(group.error());
+  auto group = GANTRY_TRY(find_group(cluster, request.group().name(), topic));
   if (!request.lite().empty()) {
-    if (const auto kept = keep_subscribers_of_lite(cluster, request, *group); !kept)
-      return std::unexpected(kept.error());
+    GANTRY_TRY(keep_subscribers_of_lite(cluster, request, group));
   }
   wire::ConsumersResponse response;
-  if (!topic.empty() && !group->subscriptions.contains(topic)) return response;
-  for (const auto& [id, member] : group->members) *response.add_consumers() = member.consumer;
+  if (!topic.empty() && !group.subscriptions.contains(topic)) return response;
+  for (const auto& [id, member] : group.members) *response.add_consumers() = member.consumer;
   return response;
 }
 
 Outcome<wire::RelationsResponse> list_relations(Cluster& cluster,
                                                 const wire::RelationsRequest& request) {
-  const auto groups = find_groups(cluster, request);
-  if (!groups) return std::unexpected(groups.error());
+  const auto groups = GANTRY_TRY(find_groups(cluster, request));
   const std::string& wanted = request.topic().name();
-  const auto topics = wanted.empty() ? topics_of(cluster, request.group().name()) : Names{wanted};
-  if (!topics) return std::unexpected(topics.error());
+  const auto topics =
+      GANTRY_TRY(wanted.empty() ? topics_of(cluster, request.group().name()) : Names{wanted});
   wire::RelationsResponse response;
-  for (const Group& group : *groups) {
+  for (const Group& group : groups) {
     for (const auto& [topic, online] : group.subscriptions) {
       if (is_asked_for(request, topic))
         *response.add_relations() = relation_of(group, topic, &online);
     }
-    for (const std::string& topic : *topics) {
+    for (const std::string& topic : topics) {
       if (!group.subscriptions.contains(topic))
         *response.add_relations() = relation_of(group, topic, nullptr);
     }
@@ -232,10 +222,9 @@ Outcome<wire::RelationsResponse> list_relations(Cluster& cluster,
 
 Outcome<wire::SubscribersResponse> list_subscribers(Cluster& cluster,
                                                     const wire::RelationsRequest& request) {
-  const auto groups = find_groups(cluster, request);
-  if (!groups) return std::unexpected(groups.error());
+  const auto groups = GANTRY_TRY(find_groups(cluster, request));
   wire::SubscribersResponse response;
-  for (const Group& group : *groups) {
+  for (const Group& group : groups) {
     for (const auto& [id, member] : group.members) {
       for (const SubscriptionData& own :
            subscriptions_of(cluster, group, id, *response.mutable_status())) {
@@ -250,17 +239,16 @@ Outcome<wire::SubscribersResponse> list_subscribers(Cluster& cluster,
 }
 
 Outcome<wire::ReportResponse> tell_report(Cluster& cluster, const wire::ReportRequest& request) {
-  const auto info = ask_client(cluster, request, false);
-  if (!info) return std::unexpected(info.error());
+  const auto info = GANTRY_TRY(ask_client(cluster, request, false));
   wire::ReportResponse response;
   wire::Report& report = *response.mutable_report();
-  for (const auto& [name, value] : info->properties)
+  for (const auto& [name, value] : info.properties)
     *report.add_properties() = property_of(name, value);
-  for (const SubscriptionData& one : info->subscriptions)
+  for (const SubscriptionData& one : info.subscriptions)
     (*report.mutable_filters())[as_utf8(one.topic)] = filter_of(one);
-  for (const auto& [topic, status] : info->status)
+  for (const auto& [topic, status] : info.status)
     (*report.mutable_rates())[as_utf8(topic)] = rates_of(status);
-  for (const auto& [queue, held] : info->queues) {
+  for (const auto& [queue, held] : info.queues) {
     wire::HeldQueue& added = *report.add_queues();
     *added.mutable_queue() = queue_of(queue);
     *added.mutable_state() = state_of(held);
@@ -269,10 +257,9 @@ Outcome<wire::ReportResponse> tell_report(Cluster& cluster, const wire::ReportRe
 }
 
 Outcome<wire::Answer> print_stack(Cluster& cluster, const wire::ClientRequest& request) {
-  const auto info = ask_client(cluster, request, true);
-  if (!info) return std::unexpected(info.error());
+  const auto info = GANTRY_TRY(ask_client(cluster, request, true));
   wire::Answer answer;
-  answer.set_text(as_utf8(info->stack.value_or("")));
+  answer.set_text(as_utf8(info.stack.value_or("")));
   if (!answer.text().empty()) return answer;
   return std::unexpected(
       Problem{wire::NOT_FOUND, "the client returned no stack trace", Cause::kClientDoesNotAnswer});

@@ -32,12 +32,11 @@ void add(wire::Lag& lag, const protocol::OffsetWrapper& offsets) {
 
 Outcome<std::vector<protocol::QueueTimeSpan>> spans_of(Cluster& cluster, const std::string& group,
                                                        const std::string& topic) {
-  const auto sets = cluster.ask_all<protocol::QueryConsumeTimeSpan>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::QueryConsumeTimeSpan>(
       topic,
-      make_request(RequestCode::kQueryConsumeTimeSpan, protocol::GroupTopicHeader{group, topic}));
-  if (!sets) return std::unexpected(sets.error());
+      make_request(RequestCode::kQueryConsumeTimeSpan, protocol::GroupTopicHeader{group, topic})));
   std::vector<protocol::QueueTimeSpan> spans;
-  for (const auto& [name, body] : *sets)
+  for (const auto& [name, body] : sets)
     std::ranges::copy(body.consume_time_span_set, std::back_inserter(spans));
   return spans;
 }
@@ -47,18 +46,16 @@ Outcome<void> add_topic(Cluster& cluster, const std::string& group, const std::s
                         wire::Lag& own, wire::Lag& total) {
   const std::string topics = topic + ';' + protocol::pop_retry_topic(group, topic) + ';' +
                              protocol::pop_retry_topic_v2(group, topic);
-  const auto sets = cluster.ask_all<protocol::ConsumeStats>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::ConsumeStats>(
       topic,
       make_request(RequestCode::kGetConsumeStats,
-                   protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = topics}));
-  if (!sets) return std::unexpected(sets.error());
-  const auto spans = spans_of(cluster, group, topic);
-  if (!spans) return std::unexpected(spans.error());
+                   protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = topics})));
+  const auto spans = GANTRY_TRY(spans_of(cluster, group, topic));
   for (wire::Lag* const lag : {&own, &total}) {
-    for (const auto& [name, stats] : *sets) {
+    for (const auto& [name, stats] : sets) {
       for (const auto& [queue, offsets] : stats.offset_table) add(*lag, offsets);
     }
-    for (const protocol::QueueTimeSpan& span : *spans) {
+    for (const protocol::QueueTimeSpan& span : spans) {
       if (span.delay_time_ms > to_ms(lag->delay())) set(*lag->mutable_delay(), span.delay_time_ms);
     }
   }
@@ -68,14 +65,13 @@ Outcome<void> add_topic(Cluster& cluster, const std::string& group, const std::s
 Outcome<wire::LagResponse> lag_of_lite(Cluster& cluster, const wire::ProgressRequest& request) {
   if (request.topics_size() != 1)
     return bad_request("a lite_topic requires exactly one parent topic");
-  const auto sets = cluster.ask_all<protocol::LiteGroupInfo>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::LiteGroupInfo>(
       request.topics(0).name(),
       make_request(RequestCode::kGetLiteGroupInfo,
                    protocol::LiteGroupHeader{
-                       .group = request.group().name(), .lite = request.lite(), .count_max = 1}));
-  if (!sets) return std::unexpected(sets.error());
+                       .group = request.group().name(), .lite = request.lite(), .count_max = 1})));
   wire::LagResponse response;
-  for (const auto& [name, info] : *sets) add(*response.mutable_lag(), {.broker_offset = info.lag});
+  for (const auto& [name, info] : sets) add(*response.mutable_lag(), {.broker_offset = info.lag});
   (*response.mutable_by_lite())[request.lite()] = response.lag();
   return response;
 }
@@ -83,12 +79,11 @@ Outcome<wire::LagResponse> lag_of_lite(Cluster& cluster, const wire::ProgressReq
 }  // namespace
 
 Outcome<Names> topics_of(Cluster& cluster, const std::string& group) {
-  const auto sets = cluster.ask_all<protocol::ConsumeStats>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::ConsumeStats>(
       {}, make_request(RequestCode::kGetConsumeStats,
-                       protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = {}}));
-  if (!sets) return std::unexpected(sets.error());
+                       protocol::ConsumeStatsHeader{.group = group, .topic = {}, .topics = {}})));
   Names topics;
-  for (const auto& [name, stats] : *sets) {
+  for (const auto& [name, stats] : sets) {
     for (const auto& [queue, offsets] : stats.offset_table) {
       if (!protocol::is_retry_topic(queue.topic)) topics.insert(queue.topic);
     }
@@ -99,13 +94,12 @@ Outcome<Names> topics_of(Cluster& cluster, const std::string& group) {
 Outcome<wire::LagResponse> tell_lag(Cluster& cluster, const wire::ProgressRequest& request) {
   if (!request.lite().empty()) return lag_of_lite(cluster, request);
   const std::string& group = request.group().name();
-  const auto topics = request.topics().empty() ? topics_of(cluster, group) : topics_in(request);
-  if (!topics) return std::unexpected(topics.error());
+  const auto topics =
+      GANTRY_TRY(request.topics().empty() ? topics_of(cluster, group) : topics_in(request));
   wire::LagResponse response;
-  for (const std::string& topic : *topics) {
-    const auto added = add_topic(cluster, group, topic, (*response.mutable_by_topic())[topic],
-                                 *response.mutable_lag());
-    if (!added) return std::unexpected(added.error());
+  for (const std::string& topic : topics) {
+    GANTRY_TRY(add_topic(cluster, group, topic, (*response.mutable_by_topic())[topic],
+                         *response.mutable_lag()));
   }
   if (!request.topics().empty()) return response;
   // The lag of the group's retry topic counts toward the total, but is not listed under any topic.
@@ -121,9 +115,8 @@ Outcome<wire::TimeSpansResponse> tell_time_spans(Cluster& cluster,
   if (request.topics().empty()) return bad_request("the request specifies no topic");
   wire::TimeSpansResponse response;
   for (const std::string& topic : topics_in(request)) {
-    const auto spans = spans_of(cluster, request.group().name(), topic);
-    if (!spans) return std::unexpected(spans.error());
-    for (const protocol::QueueTimeSpan& from : *spans) {
+    const auto spans = GANTRY_TRY(spans_of(cluster, request.group().name(), topic));
+    for (const protocol::QueueTimeSpan& from : spans) {
       wire::TimeSpan& span = *response.add_spans();
       *span.mutable_queue() = queue_of(from.message_queue);
       span.set_oldest_ms(from.min_timestamp_ms);
@@ -139,16 +132,15 @@ Outcome<wire::Answer> reset_offsets(Cluster& cluster, const wire::ResetRequest& 
   const std::int64_t ms = to_ms(request.time());
   if (ms <= 0) return bad_request("expected a reset_timestamp after the Unix epoch");
   const std::string& topic = request.topic().name();
-  const auto sets = cluster.ask_all<protocol::ResetOffsetBody>(
+  const auto sets = GANTRY_TRY(cluster.ask_all<protocol::ResetOffsetBody>(
       topic, make_request(RequestCode::kInvokeBrokerToResetOffset,
                           protocol::ResetOffsetHeader{.topic = topic,
                                                       .group = request.group().name(),
                                                       .queue_id = -1,
                                                       .timestamp_ms = ms,
                                                       .offset = {},
-                                                      .force = true}));
-  if (!sets) return std::unexpected(sets.error());
-  for (const auto& [name, moved] : *sets) {
+                                                      .force = true})));
+  for (const auto& [name, moved] : sets) {
     if (moved.offset_table.empty())
       return std::unexpected(
           Problem{wire::INTERNAL_SERVER_ERROR, "the broker set " + name + " has reset no offset"});

@@ -38,16 +38,15 @@ class Search {
   Outcome<wire::SearchResponse> run() {
     if (target_.key.empty()) return bad_request("expected a message_id or a message_key");
     if (request_.page() > 1) return bad_request("page numbers are not supported: use scroll_id");
-    const auto leaders = cluster_.leaders(request_.topic().name());
-    if (!leaders) return std::unexpected(leaders.error());
+    const auto leaders = GANTRY_TRY(cluster_.leaders(request_.topic().name()));
     const std::string& cursor = request_.cursor();
     const std::string first = cursor.substr(0, cursor.find('\n'));
-    if (!cursor.empty() && (first == cursor || !leaders->contains(first)))
+    if (!cursor.empty() && (first == cursor || !leaders.contains(first)))
       return bad_request("the scroll_id does not belong to this query");
-    for (const auto& [name, address] : *leaders) {
+    for (const auto& [name, address] : leaders) {
       if (name < first || (!request_.broker().empty() && name != request_.broker())) continue;
       last_key_ = !cursor.empty() && name == first ? cursor.substr(first.size() + 1) : "";
-      if (const auto done = read(address); !done) return std::unexpected(done.error());
+      GANTRY_TRY(read(address));
       if (!has_more_) continue;
       page_.set_cursor(as_utf8(name + '\n' + last_key_));
       break;
@@ -66,7 +65,7 @@ class Search {
   Outcome<void> read(const std::string& address) {
     while (!has_more_) {
       const std::string after = last_key_;
-      const auto records = cluster_.call(
+      const auto records = GANTRY_TRY(cluster_.call(
           address,
           make_request(RequestCode::kQueryMessage,
                        protocol::QueryMessageHeader{
@@ -77,10 +76,9 @@ class Search {
                            .end_ms = request_.has_end() ? to_ms(request_.end()) : INT64_MAX,
                            .unique_key = !request_.has_key(),
                            .index_type = target_.index_type,
-                           .last_key = after}));
-      if (!records) return std::unexpected(records.error());
+                           .last_key = after})));
       const auto count =
-          client::for_each_record(*records, [&](const auto& record) { take(record, address); });
+          client::for_each_record(records, [&](const auto& record) { take(record, address); });
       if (!count)
         return std::unexpected(
             Problem{wire::MESSAGE_CORRUPTED, count.error().message, Cause::kUnreadable});
@@ -129,16 +127,15 @@ class Search {
 
 Outcome<wire::TopicResponse> describe_topic(Cluster& cluster, const wire::TopicRequest& request) {
   const std::string& topic = request.topic().name();
-  const auto configs = cluster.ask_all<protocol::TopicConfig>(
-      topic, make_request(RequestCode::kGetTopicConfig, protocol::TopicHeader{topic}));
-  if (!configs) return std::unexpected(configs.error());
+  const auto configs = GANTRY_TRY(cluster.ask_all<protocol::TopicConfig>(
+      topic, make_request(RequestCode::kGetTopicConfig, protocol::TopicHeader{topic})));
   wire::TopicResponse response;
-  const protocol::TopicConfig& first = configs->begin()->second;
+  const protocol::TopicConfig& first = configs.begin()->second;
   if (const auto types = types_taken_by(first); types.size() == 1) response.set_type(types.front());
   for (const auto& [name, value] : first.attributes)
     *response.add_attributes() = property_of(name, value);
   std::string text;
-  for (const auto& [name, config] : *configs) {
+  for (const auto& [name, config] : configs) {
     if (config.message_type() != first.message_type()) response.clear_type();
     text +=
         fmt::format("{}{}: readQueueNums={}, writeQueueNums={}, perm={}", text.empty() ? "" : "; ",
@@ -149,10 +146,9 @@ Outcome<wire::TopicResponse> describe_topic(Cluster& cluster, const wire::TopicR
 }
 
 Outcome<wire::Answer> tell_route(Cluster& cluster, const wire::TopicRequest& request) {
-  const auto route = cluster.route(request.topic().name());
-  if (!route) return std::unexpected(route.error());
+  const auto route = GANTRY_TRY(cluster.route(request.topic().name()));
   wire::Answer answer;
-  answer.set_text(as_utf8(route->to_json()));
+  answer.set_text(as_utf8(route.to_json()));
   return answer;
 }
 
@@ -166,7 +162,7 @@ Outcome<wire::Answer> verify_message(Cluster& cluster, const wire::ClientRequest
   wanted.set_message_id(request.message_id());
   wanted.set_count_max(1);
   Search found(cluster, wanted);
-  if (const auto page = found.run(); !page) return std::unexpected(page.error());
+  GANTRY_TRY(found.run());
   Command question =
       make_request(RequestCode::kConsumeMessageDirectly,
                    protocol::ConsumeDirectlyHeader{
