@@ -11,7 +11,7 @@
 #include "config/broker_metrics_options.h"
 #include "config/broker_store_options.h"
 #include "config/broker_tier_options.h"
-#include "config/log_choices.h"
+#include "config/common_options.h"
 
 namespace gantry::config {
 namespace {
@@ -213,22 +213,9 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .description = "Listen backlog: the maximum number of connections waiting to be accepted.",
          .min = 1}),
     // TLS.
-    row<&B::tls_server_mode>({.key = "tlsServerMode",
-                              .type = OptionType::kEnum,
-                              .description = "Whether TLS is optional (`permissive`) or required "
-                                             "(`enforcing`) for clients. Needs a certificate.",
-                              .enum_values = kTlsServerModes,
-                              .gantry_only = true}),
-    row<&B::tls_server_cert_path>(
-        {.key = "tlsServerCertPath",
-         .type = OptionType::kString,
-         .description = "PEM file with the server certificate. Reloaded when it changes.",
-         .default_note = "none: no TLS",
-         .gantry_only = true}),
-    row<&B::tls_server_key_path>({.key = "tlsServerKeyPath",
-                                  .type = OptionType::kString,
-                                  .description = "PEM file with the certificate's private key.",
-                                  .gantry_only = true}),
+    row<&B::tls_server_mode>(kTlsServerModeOption),
+    row<&B::tls_server_cert_path>(kTlsCertificateOption),
+    row<&B::tls_server_key_path>(kTlsKeyOption),
     row<&B::tls_enable>(
         {.key = "tlsEnable",
          .type = OptionType::kBool,
@@ -351,17 +338,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .unit = TimeUnit::kSeconds,
          .min = 0}),
     // HTTP.
-    row<&B::http_address>(
-        {.key = "httpAddress",
-         .type = OptionType::kString,
-         .description = "Bind address of the HTTP listener (metrics, health, administration).",
-         .gantry_only = true}),
-    row<&B::http_port>({.key = "httpPort",
-                        .type = OptionType::kInt,
-                        .description = "HTTP port. 0 picks a free port.",
-                        .min = 0,
-                        .max = 65535,
-                        .gantry_only = true}),
+    row<&B::http_address>(kHttpAddressOption),
+    row<&B::http_port>(kHttpPortOption),
     row<&B::http_token_file>(
         {.key = "httpTokenFile",
          .type = OptionType::kString,
@@ -384,17 +362,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                                               "128 MiB, at most a quarter of the memory limit.",
                                .min = 0,
                                .gantry_only = true}),
-    row<&B::log_level>({.key = "logLevel",
-                        .type = OptionType::kEnum,
-                        .description = "Minimum log level.",
-                        .change = Change::kLive,
-                        .enum_values = kLogLevels,
-                        .gantry_only = true}),
-    row<&B::log_format>({.key = "logFormat",
-                         .type = OptionType::kEnum,
-                         .description = "Log format: text, or one JSON object per line.",
-                         .enum_values = kLogFormats,
-                         .gantry_only = true}),
+    row<&B::log_level>(log_level_option(Change::kLive)),
+    row<&B::log_format>(kLogFormatOption),
     // Messages and topics.
     row<&B::max_message_size>({.key = "maxMessageSize",
                                .type = OptionType::kSize,

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "config/cluster_operator_options.h"
-#include "config/log_choices.h"
+#include "config/common_options.h"
 
 namespace gantry::config {
 namespace {
@@ -73,34 +73,11 @@ constexpr auto kRows = std::to_array<Binding<ClusterOperatorConfig>>({
          .min = 100,
          .max = 86'400'000,
          .gantry_only = true}),
-    row<&ClusterOperatorConfig::http_address>(
-        {.key = "httpAddress",
-         .type = OptionType::kString,
-         .description = "Bind address of the HTTP listener (metrics, health).",
-         .gantry_only = true}),
-    row<&ClusterOperatorConfig::http_port>({.key = "httpPort",
-                                            .type = OptionType::kInt,
-                                            .description = "HTTP port. 0 picks a free port.",
-                                            .min = 0,
-                                            .max = 65535,
-                                            .gantry_only = true}),
-    row<&ClusterOperatorConfig::log_level>({.key = "logLevel",
-                                            .type = OptionType::kEnum,
-                                            .description = "Minimum log level.",
-                                            .enum_values = kLogLevels,
-                                            .gantry_only = true}),
-    row<&ClusterOperatorConfig::log_format>(
-        {.key = "logFormat",
-         .type = OptionType::kEnum,
-         .description = "Log format: text, or one JSON object per line.",
-         .enum_values = kLogFormats,
-         .gantry_only = true}),
-    row<&ClusterOperatorConfig::service_account_path>(
-        {.key = "serviceAccountPath",
-         .type = OptionType::kString,
-         .description =
-             "Directory with `token`, `ca.crt` and `namespace` of the pod's service account.",
-         .gantry_only = true}),
+    row<&ClusterOperatorConfig::http_address>(kHttpAddressOption),
+    row<&ClusterOperatorConfig::http_port>(kHttpPortOption),
+    row<&ClusterOperatorConfig::log_level>(log_level_option(Change::kRestart)),
+    row<&ClusterOperatorConfig::log_format>(kLogFormatOption),
+    row<&ClusterOperatorConfig::service_account_path>(kServiceAccountOption),
 });
 
 const Program<ClusterOperatorConfig>& cluster_operator_program() {

@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "config/log_choices.h"
+#include "config/common_options.h"
 
 namespace gantry::config {
 namespace {
@@ -47,34 +47,12 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .type = OptionType::kInt,
          .description = "Listen backlog: the maximum number of connections waiting to be accepted.",
          .min = 1}),
-    row<&N::http_address>(
-        {.key = "httpAddress",
-         .type = OptionType::kString,
-         .description = "Bind address of the HTTP listener (metrics, health, administration).",
-         .gantry_only = true}),
-    row<&N::http_port>({.key = "httpPort",
-                        .type = OptionType::kInt,
-                        .description = "HTTP port. 0 picks a free port.",
-                        .min = 0,
-                        .max = 65535,
-                        .gantry_only = true}),
+    row<&N::http_address>(kHttpAddressOption),
+    row<&N::http_port>(kHttpPortOption),
     // TLS.
-    row<&N::tls_server_mode>({.key = "tlsServerMode",
-                              .type = OptionType::kEnum,
-                              .description = "Whether TLS is optional (`permissive`) or required "
-                                             "(`enforcing`) for clients. Needs a certificate.",
-                              .enum_values = kTlsServerModes,
-                              .gantry_only = true}),
-    row<&N::tls_server_cert_path>(
-        {.key = "tlsServerCertPath",
-         .type = OptionType::kString,
-         .description = "PEM file with the server certificate. Reloaded when it changes.",
-         .default_note = "none: no TLS",
-         .gantry_only = true}),
-    row<&N::tls_server_key_path>({.key = "tlsServerKeyPath",
-                                  .type = OptionType::kString,
-                                  .description = "PEM file with the certificate's private key.",
-                                  .gantry_only = true}),
+    row<&N::tls_server_mode>(kTlsServerModeOption),
+    row<&N::tls_server_cert_path>(kTlsCertificateOption),
+    row<&N::tls_server_key_path>(kTlsKeyOption),
     // Access control.
     row<&N::authentication_enabled>(
         {.key = "authenticationEnabled",
@@ -112,17 +90,8 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .min = 0,
          .max = 256,
          .gantry_only = true}),
-    row<&N::log_level>({.key = "logLevel",
-                        .type = OptionType::kEnum,
-                        .description = "Minimum log level.",
-                        .change = Change::kLive,
-                        .enum_values = kLogLevels,
-                        .gantry_only = true}),
-    row<&N::log_format>({.key = "logFormat",
-                         .type = OptionType::kEnum,
-                         .description = "Log format: text, or one JSON object per line.",
-                         .enum_values = kLogFormats,
-                         .gantry_only = true}),
+    row<&N::log_level>(log_level_option(Change::kLive)),
+    row<&N::log_format>(kLogFormatOption),
     // Routes.
     row<&N::scan_not_active_broker_interval_ms>(
         {.key = "scanNotActiveBrokerInterval",

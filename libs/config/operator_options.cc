@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "config/log_choices.h"
+#include "config/common_options.h"
 
 namespace gantry::config {
 namespace {
@@ -123,28 +123,10 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
          .description = "Transfer leaderships so that the leaders are spread over the nodes.",
          .gantry_only = true}),
     // Network.
-    row<&O::http_address>({.key = "httpAddress",
-                           .type = OptionType::kString,
-                           .description = "Bind address of the HTTP listener (metrics, health).",
-                           .gantry_only = true}),
-    row<&O::http_port>({.key = "httpPort",
-                        .type = OptionType::kInt,
-                        .description = "HTTP port. 0 picks a free port.",
-                        .min = 0,
-                        .max = 65535,
-                        .gantry_only = true}),
-    row<&O::tls_server_cert_path>(
-        {.key = "tlsServerCertPath",
-         .type = OptionType::kString,
-         .description = "PEM certificate that enables HTTPS on `httpPort`, alongside HTTP. "
-                        "Reloaded when it changes.",
-         .default_note = "none: no HTTPS",
-         .gantry_only = true}),
-    row<&O::tls_server_key_path>({.key = "tlsServerKeyPath",
-                                  .type = OptionType::kString,
-                                  .description = "PEM file with the certificate's private key.",
-                                  .default_note = "none",
-                                  .gantry_only = true}),
+    row<&O::http_address>(kHttpAddressOption),
+    row<&O::http_port>(kHttpPortOption),
+    row<&O::tls_server_cert_path>(kHttpsCertificateOption),
+    row<&O::tls_server_key_path>(kTlsKeyOption),
     row<&O::scaler_port>({.key = "scalerPort",
                           .type = OptionType::kInt,
                           .description = "gRPC port of the KEDA external scaler, which reports "
@@ -171,22 +153,9 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
          .default_note = "none",
          .gantry_only = true}),
     // Process.
-    row<&O::log_level>({.key = "logLevel",
-                        .type = OptionType::kEnum,
-                        .description = "Minimum log level.",
-                        .enum_values = kLogLevels,
-                        .gantry_only = true}),
-    row<&O::log_format>({.key = "logFormat",
-                         .type = OptionType::kEnum,
-                         .description = "Log format: text, or one JSON object per line.",
-                         .enum_values = kLogFormats,
-                         .gantry_only = true}),
-    row<&O::service_account_path>(
-        {.key = "serviceAccountPath",
-         .type = OptionType::kString,
-         .description =
-             "Directory with `token`, `ca.crt` and `namespace` of the pod's service account.",
-         .gantry_only = true}),
+    row<&O::log_level>(log_level_option(Change::kRestart)),
+    row<&O::log_format>(kLogFormatOption),
+    row<&O::service_account_path>(kServiceAccountOption),
 });
 
 }  // namespace

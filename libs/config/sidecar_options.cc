@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "config/log_choices.h"
+#include "config/common_options.h"
 
 namespace gantry::config {
 namespace {
@@ -17,39 +17,13 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
                                   .type = OptionType::kString,
                                   .description = "HTTP address of the broker in the same pod.",
                                   .gantry_only = true}),
-    row<&S::http_address>({.key = "httpAddress",
-                           .type = OptionType::kString,
-                           .description = "Bind address of the HTTP listener (metrics, health).",
-                           .gantry_only = true}),
-    row<&S::http_port>({.key = "httpPort",
-                        .type = OptionType::kInt,
-                        .description = "HTTP port. 0 picks a free port.",
-                        .min = 0,
-                        .max = 65535,
-                        .gantry_only = true}),
-    row<&S::tls_server_cert_path>(
-        {.key = "tlsServerCertPath",
-         .type = OptionType::kString,
-         .description = "PEM certificate that enables HTTPS on `httpPort`, alongside HTTP. "
-                        "Reloaded when it changes.",
-         .default_note = "none: no HTTPS",
-         .gantry_only = true}),
-    row<&S::tls_server_key_path>({.key = "tlsServerKeyPath",
-                                  .type = OptionType::kString,
-                                  .description = "PEM file with the certificate's private key.",
-                                  .default_note = "none",
-                                  .gantry_only = true}),
+    row<&S::http_address>(kHttpAddressOption),
+    row<&S::http_port>(kHttpPortOption),
+    row<&S::tls_server_cert_path>(kHttpsCertificateOption),
+    row<&S::tls_server_key_path>(kTlsKeyOption),
     // Process.
-    row<&S::log_level>({.key = "logLevel",
-                        .type = OptionType::kEnum,
-                        .description = "Minimum log level.",
-                        .enum_values = kLogLevels,
-                        .gantry_only = true}),
-    row<&S::log_format>({.key = "logFormat",
-                         .type = OptionType::kEnum,
-                         .description = "Log format: text, or one JSON object per line.",
-                         .enum_values = kLogFormats,
-                         .gantry_only = true}),
+    row<&S::log_level>(log_level_option(Change::kRestart)),
+    row<&S::log_format>(kLogFormatOption),
     row<&S::stop_timeout_ms>({.key = "stopTimeoutMillis",
                               .type = OptionType::kDuration,
                               .description = "How long the sidecar of a terminating pod waits "
@@ -91,12 +65,7 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
          .unit = TimeUnit::kMillis,
          .min = 100,
          .gantry_only = true}),
-    row<&S::service_account_path>(
-        {.key = "serviceAccountPath",
-         .type = OptionType::kString,
-         .description =
-             "Directory with `token`, `ca.crt` and `namespace` of the pod's service account.",
-         .gantry_only = true}),
+    row<&S::service_account_path>(kServiceAccountOption),
     // Events about the pod.
     row<&S::event_delay_ms>(
         {.key = "eventDelayMillis",
