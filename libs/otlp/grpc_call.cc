@@ -1,168 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "otlp/grpc_call.h"
 
+#include <curl/curl.h>
 #include <fmt/core.h>
-#include <netdb.h>
-#include <nghttp2/nghttp2.h>
-#include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
-#include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
 #include <memory>
 
 #include "base/ascii.h"
 #include "base/bytes.h"
-#include "tls/context.h"
 
 namespace gantry::otlp {
 namespace {
 
-using std::chrono::milliseconds;
-using Bio = std::unique_ptr<BIO, decltype(&BIO_free_all)>;
-
-std::unexpected<Error> failure(std::string why) {
-  ERR_clear_error();
-  return make_error(ErrorCode::kUnavailable, std::move(why));
-}
-
-// Each later read and write of the socket also waits for at most `timeout`.
-Result<Bio> connect_socket(const Endpoint& endpoint, milliseconds timeout) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int code =
-          ::getaddrinfo(endpoint.host.c_str(), endpoint.port.c_str(), &hints, &found)) {
-    return failure(::gai_strerror(code));
-  }
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, ::freeaddrinfo);
-  const timeval limit{.tv_sec = timeout.count() / 1000, .tv_usec = timeout.count() % 1000 * 1000};
-  int error = 0;
-  for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {
-    const int fd = ::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd >= 0 && ::setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
-        ::setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0 &&
-        ::connect(fd, at->ai_addr, at->ai_addrlen) == 0) {
-      return Bio(BIO_new_socket(fd, BIO_CLOSE), BIO_free_all);
-    }
-    error = errno == EINPROGRESS ? ETIMEDOUT : errno;
-    if (fd >= 0) ::close(fd);
-  }
-  return failure(std::strerror(error));
-}
-
-Result<Bio> start_tls(Bio socket, std::string host) {
-  const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()),
-                                                                  SSL_CTX_free);
-  if (!context) return failure("TLS cannot be set up");
-  GANTRY_TRY(tls::require_trust(*context, {.name = host}));
-  Bio secured(BIO_new_ssl(context.get(), 1), BIO_free_all);
-  SSL* ssl = nullptr;
-  if (!secured || BIO_ctrl(secured.get(), BIO_C_GET_SSL, 0, static_cast<void*>(&ssl)) != 1) {
-    return failure("TLS cannot be set up");
-  }
-  constexpr std::array<unsigned char, 3> kHttp2 = {2, 'h', '2'};
-  SSL_set_alpn_protos(ssl, kHttp2.data(), kHttp2.size());
-  SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data());
-  BIO_push(secured.get(), socket.release());
-  if (SSL_do_handshake(ssl) == 1) return secured;
-  const long verdict = SSL_get_verify_result(ssl);
-  return failure(
-      verdict != X509_V_OK
-          ? fmt::format("its certificate is not trusted: {}",
-                        X509_verify_cert_error_string(verdict))
-          : "the TLS handshake failed; without TLS, the address must begin with http://");
-}
-
-// The state of the only stream.
-struct Call {
-  std::string_view unsent;
-  std::string http_status{}, grpc_status{}, grpc_message{};
-  bool is_closed = false;
-
-  static ssize_t read_body(nghttp2_session*, std::int32_t, std::uint8_t* out, std::size_t room,
-                           std::uint32_t* flags, nghttp2_data_source*, void* self) {
-    std::string_view& rest = static_cast<Call*>(self)->unsent;
-    const std::size_t bytes = std::min(room, rest.size());
-    std::memcpy(out, rest.data(), bytes);
-    rest.remove_prefix(bytes);
-    if (rest.empty()) *flags |= NGHTTP2_DATA_FLAG_EOF;
-    return static_cast<ssize_t>(bytes);
-  }
-  static int on_header(nghttp2_session*, const nghttp2_frame*, const std::uint8_t* name,
-                       std::size_t name_bytes, const std::uint8_t* value, std::size_t value_bytes,
-                       std::uint8_t, void* self) {
-    constexpr std::size_t kValueBytesMax = 256;
-    Call& call = *static_cast<Call*>(self);
-    const std::string key(name, name + name_bytes);
-    const std::string text(value, value + std::min(value_bytes, kValueBytesMax));
-    if (key == ":status") call.http_status = text;
-    if (key == "grpc-status") call.grpc_status = text;
-    if (key == "grpc-message") call.grpc_message = text;
-    return 0;
-  }
-  static int on_close(nghttp2_session*, std::int32_t, std::uint32_t, void* self) {
-    static_cast<Call*>(self)->is_closed = true;
-    return 0;
-  }
+struct GrpcStatus {
+  std::string code, message;
 };
 
-using Session = std::unique_ptr<nghttp2_session, decltype(&nghttp2_session_del)>;
-
-Result<Session> begin_session(Call& call, Headers fields) {
-  nghttp2_session_callbacks* callbacks = nullptr;
-  if (nghttp2_session_callbacks_new(&callbacks) != 0) return failure("out of memory");
-  nghttp2_session_callbacks_set_on_header_callback(callbacks, Call::on_header);
-  nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, Call::on_close);
-  nghttp2_session* made = nullptr;
-  const int status = nghttp2_session_client_new(&made, callbacks, &call);
-  nghttp2_session_callbacks_del(callbacks);
-  if (status != 0) return failure(nghttp2_strerror(status));
-  Session session(made, nghttp2_session_del);
-  std::vector<nghttp2_nv> pairs;
-  for (auto& [name, value] : fields) {
-    std::ranges::transform(name, name.begin(), to_lower_ascii);
-    pairs.push_back({reinterpret_cast<std::uint8_t*>(name.data()),
-                     reinterpret_cast<std::uint8_t*>(value.data()), name.size(), value.size(),
-                     NGHTTP2_NV_FLAG_NONE});
-  }
-  const nghttp2_data_provider body{.source = {}, .read_callback = Call::read_body};
-  if (nghttp2_submit_settings(made, NGHTTP2_FLAG_NONE, nullptr, 0) != 0 ||
-      nghttp2_submit_request(made, nullptr, pairs.data(), pairs.size(), &body, nullptr) < 0) {
-    return failure("the request cannot be encoded");
-  }
-  return session;
+// libcurl passes trailers to the same callback as headers.
+std::size_t on_header(char* data, std::size_t /*size*/, std::size_t bytes, void* target) {
+  constexpr std::size_t kValueBytesMax = 256;
+  const std::string_view line(data, bytes), name = line.substr(0, line.find(':'));
+  const std::string_view value = trim(line.substr(std::min(name.size() + 1, bytes)));
+  GrpcStatus& status = *static_cast<GrpcStatus*>(target);
+  if (name == "grpc-status") status.code = value.substr(0, kValueBytesMax);
+  if (name == "grpc-message") status.message = value.substr(0, kValueBytesMax);
+  return bytes;
 }
 
-Result<void> exchange_frames(BIO& link, nghttp2_session& session, const Call& call,
-                             milliseconds timeout) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-  std::array<std::uint8_t, 16384> input{};
-  while (!call.is_closed) {
-    if (std::chrono::steady_clock::now() > deadline) return failure("the call timed out");
-    const std::uint8_t* frames = nullptr;
-    std::string output;
-    for (ssize_t bytes = 0; (bytes = nghttp2_session_mem_send(&session, &frames)) > 0;) {
-      output.append(frames, frames + bytes);
-    }
-    for (std::size_t done = 0, written = 0; done < output.size(); done += written) {
-      if (BIO_write_ex(&link, output.data() + done, output.size() - done, &written) != 1) {
-        return failure("the connection was closed, or the call timed out");
-      }
-    }
-    std::size_t bytes = 0;
-    if (BIO_read_ex(&link, input.data(), input.size(), &bytes) != 1) {
-      return failure("the connection was closed, or the call timed out");
-    }
-    if (nghttp2_session_mem_recv(&session, input.data(), bytes) < 0) {
-      return failure("the server does not speak HTTP/2");
-    }
-  }
-  return {};
+std::size_t discard_body(char* /*data*/, std::size_t /*size*/, std::size_t bytes,
+                         void* /*target*/) {
+  return bytes;
+}
+
+// Unlike libcurl's built-in paths, OpenSSL's follow SSL_CERT_FILE and SSL_CERT_DIR.
+CURLcode trust_system_cas(CURL* /*curl*/, void* context, void* /*target*/) {
+  const bool is_set = SSL_CTX_set_default_verify_paths(static_cast<SSL_CTX*>(context)) == 1;
+  return is_set ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
 }
 
 }  // namespace
@@ -189,31 +64,57 @@ Result<Endpoint> Endpoint::parse(std::string_view text) {
 }
 
 Result<void> call_grpc(const Endpoint& endpoint, std::string_view path, const Headers& headers,
-                       std::string_view message, milliseconds timeout) {
-  auto link = connect_socket(endpoint, timeout);
-  if (link && endpoint.uses_tls) link = start_tls(*std::move(link), endpoint.host);
-  if (!link) return std::unexpected(std::move(link).error());
+                       std::string_view message, std::chrono::milliseconds timeout) {
+  [[maybe_unused]] static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
+  std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> fields(
+      curl_slist_append(nullptr, "content-type: application/grpc"), curl_slist_free_all);
+  std::array<char, CURL_ERROR_SIZE> detail{};
+  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle(curl_easy_init(),
+                                                                   curl_easy_cleanup);
+  if (!handle || !fields) return make_error(ErrorCode::kUnavailable, "out of memory");
+  curl_slist_append(fields.get(), "te: trailers");
+  for (const auto& [name, value] : headers)
+    curl_slist_append(fields.get(), (value.empty() ? name + ";" : name + ": " + value).c_str());
 
-  constexpr std::size_t kPrefixBytes = 5;  // not compressed, and the length
+  constexpr std::size_t kPrefixBytes = 5;  // a flag for compression, and the length
   std::string body(kPrefixBytes, '\0');
   store_be<std::uint32_t>(body.data() + 1, static_cast<std::uint32_t>(message.size()));
   body.append(message);
   const std::string host = endpoint.host.contains(':') ? "[" + endpoint.host + "]" : endpoint.host;
-  Headers fields = {{":method", "POST"},
-                    {":scheme", endpoint.uses_tls ? "https" : "http"},
-                    {":authority", host + ":" + endpoint.port},
-                    {":path", std::string(path)},
-                    {"content-type", "application/grpc"},
-                    {"te", "trailers"}};
-  fields.insert(fields.end(), headers.begin(), headers.end());
-  Call call{.unsent = body};
-  const auto session = GANTRY_TRY(begin_session(call, std::move(fields)));
-  GANTRY_TRY(exchange_frames(**link, *session, call, timeout));
-  if (call.grpc_status == "0") return {};
-  return failure(
-      call.grpc_status.empty()
-          ? fmt::format("the response has HTTP status '{}' and no gRPC status", call.http_status)
-          : fmt::format("gRPC status {} {}", call.grpc_status, call.grpc_message));
+  const std::string url =
+      fmt::format("{}://{}:{}{}", endpoint.uses_tls ? "https" : "http", host, endpoint.port, path);
+  GrpcStatus status;
+  CURL* const curl = handle.get();
+  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+  curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE});
+  curl_easy_setopt(curl, CURLOPT_PROXY, "");
+  curl_easy_setopt(curl, CURLOPT_CAINFO, static_cast<const char*>(nullptr));
+  curl_easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+  curl_easy_setopt(curl, CURLOPT_SSL_CTX_FUNCTION, &trust_system_cas);
+  curl_easy_setopt(curl, CURLOPT_HTTPHEADER, fields.get());
+  curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t{std::ssize(body)});
+  curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.data());
+  curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, &on_header);
+  curl_easy_setopt(curl, CURLOPT_HEADERDATA, &status);
+  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &discard_body);
+  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, long{timeout.count()});
+  const CURLcode code = curl_easy_perform(curl);
+  if (status.code == "0") return {};
+  long http_status = 0;
+  curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &http_status);
+  // The exporter logs each error whose text is new, so leave out details that contain a duration.
+  return make_error(
+      ErrorCode::kUnavailable,
+      !status.code.empty() ? fmt::format("gRPC status {} {}", status.code, status.message)
+      : code == CURLE_PEER_FAILED_VERIFICATION
+          ? fmt::format("its certificate is not trusted: {}", detail.data())
+      : code == CURLE_SSL_CONNECT_ERROR
+          ? "the TLS handshake failed; without TLS, the address must begin with http://"
+      : code != CURLE_OK
+          ? curl_easy_strerror(code)
+          : fmt::format("the response has HTTP status '{}' and no gRPC status", http_status));
 }
 
 }  // namespace gantry::otlp

@@ -199,6 +199,38 @@ def otlp(context):
     assert sizes.count == sum(sizes.bucket_counts) == 3 and len(sizes.bucket_counts) == len(sizes.explicit_bounds) + 1, sizes
 
 
+@test("configuration.otlp-over-tls-needs-a-trusted-collector-and-reports-its-refusal")
+def otlp_over_tls(context):
+    sys.path.append(install.python_packages())
+    import grpc
+    from opentelemetry.proto.collector.metrics.v1 import metrics_service_pb2_grpc as service
+
+    class Collector(service.MetricsServiceServicer):
+        def Export(self, request, call):
+            call.abort(grpc.StatusCode.UNAUTHENTICATED, "no-token")
+
+    key, certificate, port = context.work / "key.pem", context.work / "certificate.pem", free_port()
+    words = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost".split()
+    subprocess.run([*words, "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    collector = grpc.server(concurrent.futures.ThreadPoolExecutor(1))
+    service.add_MetricsServiceServicer_to_server(Collector(), collector)
+    collector.add_secure_port(f"127.0.0.1:{port}", grpc.ssl_server_credentials([(key.read_bytes(), certificate.read_bytes())]))
+    collector.start()
+    trusting = ("env", f"SSL_CERT_FILE={certificate}")
+    for host, prefix, expected in (
+        ("localhost", (), "its certificate is not trusted"),
+        ("127.0.0.1", trusting, "its certificate is not trusted"),
+        ("localhost", trusting, "gRPC status 16 no-token"),
+    ):
+        target = f"metricsGrpcExporterTarget=https://{host}:{port}"
+        broker = context.broker("metricsExporterType=GRPC_OTLP", target, "metricGrpcExporterIntervalInMills=100", inside=prefix)
+        broker.start()
+        until("the warning", lambda broker=broker: "the OTLP export to" in broker.log_text())
+        assert expected in broker.log_text(), broker.log_text()
+        broker.stop()
+    collector.stop(None)
+
+
 @test("configuration.metrics-on-the-port-of-the-exporter")
 def prometheus_port(context):
     port = free_port()
