@@ -228,6 +228,7 @@ gantry_library(NAME broker_app
     messaging/send/message_sender.cc
     messaging/send/reply_service.cc
     messaging/send/retry_service.cc
+    messaging/send/send_planner.cc
     messaging/send/send_preparer.cc
     messaging/send/sequencing.cc
     messaging/tier/buckets.cc

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <new>
+#include <vector>
 
 namespace gantry {
 namespace {
@@ -31,6 +32,10 @@ struct FreeBlocks {
 };
 thread_local FreeBlocks t_free_blocks;
 
+constexpr std::size_t kSpareStringsMax = 128;
+constexpr std::size_t kSpareStringBytesMax = 4096;
+thread_local std::vector<std::string> spare_strings;
+
 }  // namespace
 
 void* allocate_recycled(std::size_t bytes) {
@@ -52,6 +57,20 @@ void recycle(void* block, std::size_t bytes) noexcept {
   if (blocks.bytes + size > kKeptBytesMax) return ::operator delete(block);
   blocks.bytes += size;
   blocks.by_class[index] = new (block) FreeBlocks::Block{blocks.by_class[index]};
+}
+
+ReusedString::ReusedString() {
+  if (spare_strings.empty()) return;
+  swap(spare_strings.back());
+  spare_strings.pop_back();
+}
+
+ReusedString::~ReusedString() {
+  const bool has_buffer = capacity() > std::string().capacity();
+  if (!has_buffer || capacity() > kSpareStringBytesMax || spare_strings.size() >= kSpareStringsMax)
+    return;
+  clear();
+  spare_strings.emplace_back().swap(*this);
 }
 
 }  // namespace gantry

@@ -32,6 +32,16 @@ struct RecyclingAllocator {
 
 using RecycledString = std::basic_string<char, std::char_traits<char>, RecyclingAllocator<char>>;
 
+// A std::string that starts with the buffer of an earlier ReusedString of its thread. Use it
+// instead of RecycledString where a function needs a std::string&.
+class ReusedString : public std::string {
+ public:
+  ReusedString();
+  ReusedString(ReusedString&&) = default;
+  ReusedString& operator=(ReusedString&&) = default;
+  ~ReusedString();
+};
+
 template <class T>
 std::shared_ptr<T> make_recycled(auto&&... arguments) {
   return std::allocate_shared<T>(RecyclingAllocator<T>(),

@@ -252,8 +252,8 @@ void encode_sent(const PreparedMessage::Result& sent, std::string& frames) {
 bool send_prepared(Service& service, const CallPtr& call, const wire::Message& message,
                    std::int32_t queue_id) {
   MessageSender& sender = service.context.messaging.sender;
-  const auto run = sender.begin_run(message.topic().name(), service.quota_user(call->caller),
-                                    call->prepared->born_host);
+  auto run = sender.begin_run(message.topic().name(), service.quota_user(call->caller),
+                              call->prepared->born_host);
   const auto sent = run ? sender.send_prepared(*run, call->prepared->send, queue_id) : std::nullopt;
   if (!sent) return false;
   call->prepared->result->offset = sent->queue_offset;

@@ -103,7 +103,7 @@ const protocol::RecordHost& SendHandlers::born_host(const Exchange& exchange) {
 bool SendHandlers::send_run(Exchange& exchange) {
   const protocol::CommandView& first = exchange.request();
   const std::string_view topic = first.ext.get(has_short_names(first) ? "b" : "topic");
-  const auto run = sender_.begin_run(topic, access_.quota_user(exchange), born_host(exchange));
+  auto run = sender_.begin_run(topic, access_.quota_user(exchange), born_host(exchange));
   if (!run || mapping_for(context_, exchange, topic) != nullptr) return false;
   bool continues = false;
   return access_.serve_run(exchange, [&](const protocol::RequestRun& request) {
@@ -143,7 +143,7 @@ void SendHandlers::on_send(Exchange& exchange) {
     }
   }
   if (logical_id) sent->queue_id = *logical_id;
-  answers_.add(exchange, exchange.request().opaque, *sent);
+  answers_.add(exchange, exchange.request().opaque, SentView::of(*sent));
 }
 
 void SendHandlers::on_reply(Exchange& exchange) {

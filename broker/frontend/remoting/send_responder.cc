@@ -35,7 +35,7 @@ SendResponder::~SendResponder() {
   context_.storage.remove_observer(*this);
 }
 
-void SendResponder::add(Exchange& exchange, std::int32_t opaque, const Sent& sent,
+void SendResponder::add(Exchange& exchange, std::int32_t opaque, const SentView& sent,
                         bool continues_run) {
   if (exchange.request().is_oneway()) return;
   const std::size_t begin = staged_.size();

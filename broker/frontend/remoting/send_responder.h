@@ -26,7 +26,8 @@ class SendResponder final : private LifecycleListener, private storage::CommitOb
 
   // `opaque` identifies the exchange's request, or a later one of its run. `continues_run` is true
   // if the previous call was for the same run.
-  void add(Exchange& exchange, std::int32_t opaque, const Sent& sent, bool continues_run = false);
+  void add(Exchange& exchange, std::int32_t opaque, const SentView& sent,
+           bool continues_run = false);
   // Responds to all pending sends with SERVICE_NOT_AVAILABLE.
   void refuse_waiting(std::string_view why);
 

@@ -17,7 +17,7 @@ struct PackedResult {
 
 }  // namespace
 
-std::size_t append_send_result(std::string& results, std::int32_t opaque, const Sent& sent,
+std::size_t append_send_result(std::string& results, std::int32_t opaque, const SentView& sent,
                                const protocol::RecordHost& store_host) {
   const auto size_of = [](const auto& range) { return static_cast<std::uint32_t>(range.size()); };
   const std::size_t text_bytes = sent.uniq_key.size() + sent.recall_handle.size();

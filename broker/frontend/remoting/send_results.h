@@ -12,7 +12,7 @@ namespace gantry::broker {
 
 // Appends one result to `results`. Returns an upper bound of its frame's size, without
 // SendResponseWriter::fixed_bytes_max().
-std::size_t append_send_result(std::string& results, std::int32_t opaque, const Sent& sent,
+std::size_t append_send_result(std::string& results, std::int32_t opaque, const SentView& sent,
                                const protocol::RecordHost& store_host);
 
 // Appends a frame for each of the `results` to `out`.

@@ -169,7 +169,7 @@ Result<Appended> MessageAppender::append(const OutgoingMessage& message) {
 std::optional<QueueOffset> MessageAppender::append(const PreparedSend& send,
                                                    std::string_view messages,
                                                    std::string_view topic, std::int64_t store_ms,
-                                                   std::vector<LogPosition>& positions) {
+                                                   LogPositions& positions) {
   if (!ensure_capacity(send.largest_record_bytes, messages.size())) return std::nullopt;
   index::ConsumeQueue& queue = queues_.get(topic, send.queue_id);
   TopicStats& stats = context_.stats.topic(topic);

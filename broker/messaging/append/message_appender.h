@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/recycling.h"
 #include "base/result.h"
 #include "broker/common/refusal.h"
 #include "broker/common/stats.h"
@@ -59,6 +60,8 @@ inline std::int32_t stored_sys_flag(std::int32_t sys_flag) {
   return sys_flag & protocol::sys_flag::kClientMask & ~protocol::sys_flag::kTransactionMask;
 }
 
+using LogPositions = std::vector<LogPosition, RecyclingAllocator<LogPosition>>;
+
 struct Appended {
   LogPosition position;
   LogPosition end;
@@ -86,7 +89,7 @@ class MessageAppender final : private LifecycleListener, private storage::Commit
   // all, and then appends none.
   std::optional<QueueOffset> append(const PreparedSend& send, std::string_view messages,
                                     std::string_view topic, std::int64_t store_ms,
-                                    std::vector<LogPosition>& positions);
+                                    LogPositions& positions);
   // An upper bound of the record's size, or the error that append() would return. Stores nothing.
   Result<std::size_t> check(const OutgoingMessage& message);
   // Succeeds if the log accepts records of `total` bytes now, none of them larger than `largest`.

@@ -16,7 +16,6 @@ struct Target {
   std::string_view topic;
   std::int32_t queue_id = 0;
   MessageType type = MessageType::kNormal;
-  std::optional<std::int64_t> store_ms{};  // the store timestamp for all messages of a batch
 };
 
 // Redirects a message to the schedule topic, until the delay of `level` has passed.

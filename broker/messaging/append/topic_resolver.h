@@ -24,7 +24,7 @@ class TopicResolver {
   TopicResolver(MessagingContext& context, CreationQuota& creations, For whom = For::kClient)
       : context_(context), creations_(creations), whom_(whom) {}
 
-  // Returns a resolver for dry runs, which only pretends to create topics. While it lives, it
+  // Returns a resolver for validation, which only pretends to create topics. While it lives, it
   // counts those topics against the limits on further topics.
   TopicResolver preview() const {
     TopicResolver resolver(context_, creations_, whom_);

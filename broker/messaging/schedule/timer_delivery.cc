@@ -40,7 +40,7 @@ constexpr std::size_t kHandedOverMax = 10'000;
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
 // Whether `properties` has room for the enqueue and dequeue timestamps that a timer gets at
-// delivery. MessageSender reserves that room, but earlier releases and Apache RocketMQ did not.
+// delivery. SendPlanner reserves that room, but earlier releases and Apache RocketMQ did not.
 bool has_capacity_for_notes(std::string_view properties) {
   constexpr std::size_t kNotesBytes = 80;
   return properties.size() + kNotesBytes + protocol::kCrcPropertyBytes <=

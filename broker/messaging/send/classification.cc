@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of MessageSender that checks a message before it is appended, and decides where it goes
-// and how it is delivered.
+// The part of SendPlanner that decides where a message goes and how it is delivered, if it is not
+// plain.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 #include "broker/common/retry_topics.h"
 #include "broker/messaging/queue/light_queues.h"
 #include "broker/messaging/schedule/timer_times.h"
-#include "broker/messaging/send/message_sender.h"
+#include "broker/messaging/send/send_planner.h"
 #include "protocol/lite.h"
 #include "state/commands.h"
 #include "state/level_errors.h"
@@ -62,25 +62,26 @@ TransactionClaim transaction_claim(const SendRequest& send, const ClientProperti
 
 }  // namespace
 
-Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicConfig& topic,
-                                const ClientProperties& properties, Placement& placement) {
-  if (send.batch && properties.lite.empty() && properties.light_queues.empty()) return {};
-  Target& target = placement.target;
-  if (!send.batch && properties.sharding) target.type = MessageType::kFifo;
+Verdict SendPlanner::classify(const Draft& draft, const ClientProperties& properties,
+                              PlannedMessage& message) {
+  const SendRequest& send = draft.plan.send;
+  const protocol::TopicConfig& topic = draft.topic;
+  Target& target = message.target;
   if (state::is_retry_topic(send.topic)) {
-    const auto dead = GANTRY_TRY(is_dead(send));
-    if (dead) {
-      placement = {{dlq_topic_, 0, target.type}, Delivery::kDead};
+    message.dead_letter_topic = GANTRY_TRY(dead_letter_topic_for(draft));
+    if (!message.dead_letter_topic.empty()) {
+      message.delivery = DeliveryKind::kDead;
+      target.queue_id = 0;
       return {};
     }
     GANTRY_TRY(check_has_retry_origin(context_, send));
   }
   if (!properties.lite.empty() && topic.has_lites()) {
     GANTRY_TRY(admit_lite(send.topic, properties.lite));
-    placement.lite = properties.lite;
+    message.lite = properties.lite;
   } else if (!properties.light_queues.empty() && dispatches_to_light_queues(context_, send.topic) &&
              !was_dispatched(properties.dispatch_mark, properties.light_queues, send.topic)) {
-    placement.light_queues = GANTRY_TRY(light_queues_of(send, properties));
+    message.light_queues = GANTRY_TRY(light_queues_of(draft.plan, properties));
   }
   // Priorities, transactions and delays do not apply to a batch.
   if (send.batch) return {};
@@ -105,43 +106,43 @@ Verdict MessageSender::classify(const SendRequest& send, const protocol::TopicCo
       return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
                     "a transactional message cannot have a delivery time (TIMER_*)");
     }
-    placement.delivery = Delivery::kHalf;
+    message.delivery = DeliveryKind::kHalf;
   } else if (properties.delay_level > 0) {
-    placement.delivery = Delivery::kDelayed;
+    message.delivery = DeliveryKind::kDelayed;
   } else if (properties.timer.waits()) {
     const auto out_ms = GANTRY_TRY(timer_out_ms(properties.timer));
-    placement.out_ms = out_ms;
-    if (out_ms > 0) placement.delivery = Delivery::kTimer;
+    message.out_ms = out_ms;
+    if (out_ms > 0) message.delivery = DeliveryKind::kTimer;
   }
   return {};
 }
 
-std::expected<bool, Refusal> MessageSender::is_dead(const SendRequest& send) {
+std::expected<std::string, Refusal> SendPlanner::dead_letter_topic_for(const Draft& draft) {
+  const SendRequest& send = draft.plan.send;
   const std::string_view group = send.topic.substr(state::kRetryTopicPrefix.size());
   // This matches a cluster mirroring tool that sends directly to a POP retry topic. Do not
   // dead-letter its messages here: POP checks the retry limit on delivery.
   const state::Proposals& tables = context_.storage.proposals();
   if (tables.find_group(group) == nullptr && send.max_reconsume_times == INT32_MAX &&
       retry_topic_has_group(tables, send.topic)) {
-    return false;
+    return {};
   }
-  const auto* config =
-      dry_run_ ? groups_.preview(group, send.user) : groups_.find_or_create(group, send.user);
+  draft.plan.retry_group = group;
+  const auto* config = groups_.preview(group, send.user);
   if (config == nullptr) {
     return std::unexpected(groups_.not_found(
         group, send.user, fmt::format("subscription group not exist, {}", group)));
   }
   if (send.reconsume_times <= send.max_reconsume_times.value_or(config->retry_max_times) &&
       !locks_.any_held(group)) {
-    return false;
+    return {};
   }
-  const auto dlq = (dry_run_ ? dry_run_->topics : topics_).dlq_topic(group);
+  const auto dlq = draft.topics.dlq_topic(group);
   if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);
-  dlq_topic_ = (*dlq)->topic_name;
-  return true;
+  return (*dlq)->topic_name;
 }
 
-Verdict MessageSender::admit_half() const {
+Verdict SendPlanner::admit_half() const {
   if (context_.config.reject_transaction_message) {
     return refuse(ResponseCode::kNoPermission, Cause::kSwitchedOff,
                   fmt::format("the broker[{}] sending transaction message is forbidden",
@@ -156,7 +157,7 @@ Verdict MessageSender::admit_half() const {
   return {};
 }
 
-Verdict MessageSender::admit_lite(std::string_view topic, std::string_view lite) const {
+Verdict SendPlanner::admit_lite(std::string_view topic, std::string_view lite) const {
   if (!protocol::is_valid_lite_name(lite)) {
     return refuse(
         ResponseCode::kMessageIllegal, Cause::kBadName,
@@ -174,8 +175,9 @@ Verdict MessageSender::admit_lite(std::string_view topic, std::string_view lite)
                             lites.size()));
 }
 
-std::expected<std::string, Refusal> MessageSender::light_queues_of(
-    const SendRequest& send, const ClientProperties& properties) {
+std::expected<std::string, Refusal> SendPlanner::light_queues_of(
+    SendPlan& plan, const ClientProperties& properties) {
+  const SendRequest& send = plan.send;
   const auto names = protocol::light_queue_names(properties.light_queues);
   if (names.size() > protocol::kLightQueuesPerMessageMax) {
     return refuse(ResponseCode::kMessageIllegal, Cause::kBadMessage,
@@ -208,7 +210,7 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
     if (quotas_.any()) {
       SendQuota& quota = quotas_.sends;
       auto verdict =
-          quota.check(light_payers_.emplace_back(quota.payers({}, name)), send.born_host);
+          quota.check(plan.light_payers.emplace_back(quota.payers({}, name)), send.born_host);
       if (!verdict && !send.continues_request) return std::unexpected(std::move(verdict).error());
     }
     list.append(list.empty() ? "" : ",").append(name);
@@ -216,8 +218,7 @@ std::expected<std::string, Refusal> MessageSender::light_queues_of(
   return list;
 }
 
-std::expected<std::int64_t, Refusal> MessageSender::timer_out_ms(
-    const TimerProperties& timer) const {
+std::expected<std::int64_t, Refusal> SendPlanner::timer_out_ms(const TimerProperties& timer) const {
   // `now_ms` is needed to turn an absolute delivery time into a delay. Take the earlier of the wall
   // clock and the store time, so that the message is never delivered early.
   const replog::Log& log = context_.storage.log();

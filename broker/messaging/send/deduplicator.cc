@@ -12,6 +12,7 @@
 #include "broker/messaging/append/client_properties.h"
 #include "protocol/dedup_properties.h"
 #include "protocol/properties.h"
+#include "protocol/recall_handle.h"
 #include "protocol/resent_mark.h"
 #include "replog/internal_topic.h"
 #include "storage/digest_text.h"
@@ -71,6 +72,22 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
         if (is_stored && !stored.contains({name, value})) is_same = false;
       });
   return is_same;
+}
+
+OriginalMessage original_of(const protocol::RecordView& record, std::string_view broker_name) {
+  const storage::RealTarget target = sent_to(record);
+  const auto facts = storage::RecordFacts::of(record.properties);
+  OriginalMessage original{.position = record.position,
+                           .store_host = record.store_host,
+                           .queue_id = target.queue_id,
+                           .queue_offset = record.queue_offset,
+                           .is_half = record.topic == state::kTransHalfTopic,
+                           .uniq_key = std::string(facts.uniq_key)};
+  if (record.topic == state::kTimerTopic) {
+    original.recall_handle = protocol::encode_recall_handle(target.topic, broker_name,
+                                                            facts.timer_out_ms + 1, facts.uniq_key);
+  }
+  return original;
 }
 
 }  // namespace
@@ -152,20 +169,18 @@ bool Deduplicator::has_candidates(const MessageDigest& digest) {
   return !candidates_.empty();
 }
 
-void Deduplicator::note_duplicate(const protocol::RecordView& original) {
+void Deduplicator::note_duplicate(const OriginalMessage& original) {
   ++duplicates_;
-  if (original.topic == state::kTransHalfTopic) transactions_.note_retry(original.position);
+  if (original.is_half) transactions_.note_retry(original.position);
 }
 
-Deduplicator::Original Deduplicator::find(std::string_view topic,
-                                          const protocol::BatchItem& message,
-                                          const MessageDigest& digest) {
+std::expected<std::optional<OriginalMessage>, SendRefusal> Deduplicator::find(
+    std::string_view topic, const protocol::BatchItem& message, const MessageDigest& digest) {
   if (!has_candidates(digest)) return std::nullopt;
   for (const LogPosition position : candidates_) {
-    Original candidate = read(position);
-    if (!candidate) return candidate;
-    if (!*candidate || !is_same_message(**candidate, message, digest) ||
-        !still_counts(topic, **candidate)) {
+    const auto candidate = GANTRY_TRY(read(position));
+    if (!candidate || !is_same_message(*candidate, message, digest) ||
+        !still_counts(topic, *candidate)) {
       continue;
     }
     if (context_.storage.proposals().is_topic_unsettled(topic)) {
@@ -173,14 +188,15 @@ Deduplicator::Original Deduplicator::find(std::string_view topic,
           protocol::ResponseCode::kServiceNotAvailable, Cause::kBusy,
           fmt::format("topic {} is being created or deleted: send the message again", topic));
     }
-    return candidate;
+    return original_of(*candidate, context_.config.broker_name);
   }
   return std::nullopt;
 }
 
 // Reads the earlier copy of a possible duplicate. Returns nullopt if that copy is corrupt or
 // deleted: no consumer will receive it, so the repeated send must be stored.
-Deduplicator::Original Deduplicator::read(LogPosition position) {
+std::expected<std::optional<protocol::RecordView>, SendRefusal> Deduplicator::read(
+    LogPosition position) {
   const replog::Log& log = context_.storage.log();
   std::optional<replog::Log::Missing> missing;
   auto record = position < log.committed() ? log.find_record(position, &missing)

@@ -31,23 +31,30 @@ struct MessageDigest {
   void append_to(std::string& properties) const;
 };
 
+// The stored message that a send repeats, as the response to that send describes it.
+struct OriginalMessage {
+  LogPosition position;
+  protocol::RecordHost store_host;
+  std::int32_t queue_id = 0;  // for a delayed, timer or half message, the queue of its delivery
+  QueueOffset queue_offset;
+  bool is_half = false;
+  std::string uniq_key;
+  std::string recall_handle{};  // set only for a timer message
+};
+
 class Deduplicator {
  public:
   Deduplicator(MessagingContext& context, Transactions& transactions);
 
   // Starts loading the digest's hash table slot into the CPU cache, to speed up a later find().
   void prefetch(const MessageDigest& digest) const;
-  // find() returns the stored record that `message` repeats, or nullopt if the message is new. The
-  // record may be uncommitted, and the view is valid until the next call into the log. Leader only.
-  using Original = std::expected<std::optional<protocol::RecordView>, SendRefusal>;
-  Original find(std::string_view topic, const protocol::BatchItem& message,
-                const MessageDigest& digest);
-  // A quick check before find(). False means that the message is new; true, that it might be a
-  // duplicate.
-  bool has_candidates(const MessageDigest& digest);
+  // Returns the stored message that `message` repeats, or nullopt if the message is new. The
+  // original may be uncommitted. Leader only.
+  std::expected<std::optional<OriginalMessage>, SendRefusal> find(
+      std::string_view topic, const protocol::BatchItem& message, const MessageDigest& digest);
   // Counts a resend of `original`. If it is a half message, the producer's local transaction starts
   // only after this resend. The transaction check is therefore postponed.
-  void note_duplicate(const protocol::RecordView& original);
+  void note_duplicate(const OriginalMessage& original);
   void add(const MessageDigest& digest, const Appended& appended);
 
   // How far back duplicates are recognized: dedupWindow, or less if the dedup index is full.
@@ -55,7 +62,8 @@ class Deduplicator {
   std::uint64_t duplicates() const { return duplicates_; }
 
  private:
-  Original read(LogPosition position);
+  bool has_candidates(const MessageDigest& digest);
+  std::expected<std::optional<protocol::RecordView>, SendRefusal> read(LogPosition position);
   bool still_counts(std::string_view topic, const protocol::RecordView& original) const;
   std::int64_t store_time_ms() const;
   void expire();

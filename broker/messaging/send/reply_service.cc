@@ -58,8 +58,8 @@ bool is_reply_sent_on(const SendRequest& reply) {
 // Returns nullopt if the reply was not stored. It is delivered in either case.
 std::optional<Sent> ReplyService::store(const SendRequest& reply) {
   if (!context_.config.store_reply_message_enable) return std::nullopt;
-  const auto stored = sender_.send(reply);
-  if (stored) return *stored;
+  auto stored = sender_.send(reply);
+  if (stored) return *std::move(stored);
   static RateLimit limit(10000);
   kLog.warn(limit, "storing a reply message failed: {}", stored.error().remark);
   return std::nullopt;

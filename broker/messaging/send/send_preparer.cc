@@ -5,21 +5,10 @@
 
 #include "base/bytes.h"
 #include "broker/messaging/append/message_appender.h"
-#include "protocol/group_topics.h"
+#include "broker/messaging/send/plain_messages.h"
 #include "state/system_topics.h"
 
 namespace gantry::broker {
-namespace {
-
-// Whether MessageSender::classify() could do more than deliver the message at once to its queue.
-bool needs_classification(const SendRequest& send, const ClientProperties& properties) {
-  if (!properties.lite.empty() || !properties.light_queues.empty() || properties.transaction)
-    return true;
-  return !send.batch &&
-         (properties.delay_level > 0 || properties.timer.waits() || properties.priority);
-}
-
-}  // namespace
 
 std::uint64_t SharedSendSettings::update(const protocol::RecordHost& store_host,
                                          const BrokerProperties& properties) {
@@ -68,8 +57,7 @@ void SendPreparer::begin(const SendRequest& first) {
   if (!ids_) ids_ = shared_->make_ids(settings_->store_host);
   facts_.reset();
   if (topic.size() <= protocol::kTopicBytesMaxV1 && storage::has_plain_messages(topic) &&
-      !protocol::is_retry_topic(topic) && !state::is_forbidden_send_target(topic) &&
-      !shared_->is_skipped(topic)) {
+      !state::is_forbidden_send_target(topic) && !shared_->is_skipped(topic)) {
     facts_.emplace(topic);
   }
 }
@@ -103,7 +91,7 @@ bool SendPreparer::add(const SendRequest& send, protocol::BatchItem& item, Outpu
   auto& [bytes, head, stored, used] = output;
   const ClientProperties properties =
       rewrite_properties(item.properties, settings_->properties, *ids_, clock_, stored);
-  if (needs_classification(send, properties) || !properties_fit(stored)) return false;
+  if (!is_plain(send, properties) || !properties_fit(stored)) return false;
   fields_.flag = item.flag;
   fields_.body = item.body;
   fields_.properties = stored;
@@ -123,7 +111,7 @@ bool SendPreparer::add(const SendRequest& send, protocol::BatchItem& item, Outpu
   head.uniq_key_at = static_cast<std::uint32_t>(used - facts->properties_bytes) +
                      static_cast<std::uint32_t>(properties.uniq_key.data() - stored.data());
   head.uniq_key_bytes = static_cast<std::uint32_t>(properties.uniq_key.size());
-  if (properties.sharding) head.type = MessageType::kFifo;
+  head.type = immediate_type(send, properties);
   return true;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns sends into PreparedSends. It reads none of the broker's state, so it can run on any thread.
-// It handles only messages for immediate delivery to one queue. MessageSender::send() handles the
-// others, and finds the error in an invalid send.
+// It handles only plain messages. MessageSender::send() handles the others, and finds the error in
+// an invalid send.
 #pragma once
 
 #include <array>

@@ -217,7 +217,7 @@ MISTAKES = [
     Mistake(
         "dedup: a duplicate is acknowledged before its original is committed",
         "broker/messaging/send/message_sender.cc",
-        "Sent sent{«context_.storage.log().end()»,",
+        "sent.end = «context_.storage.log().end()»;",
         "context_.storage.log().committed()",
         Edit(
             "broker/messaging/append/message_appender.cc",

@@ -51,8 +51,10 @@ MISTAKES = [
     Mistake(
         "a refused batch stores its first messages",
         "broker/messaging/send/message_sender.cc",
-        "may_fail_midway(send, topic, *items) && «!dry_run_»",
-        "false",
+        "«»if (!plan) return",
+        "if (const auto items = protocol::decode_batch(send.body); !plan && send.batch && items) { SendRequest first = send; "
+        "first.batch = false; first.body = items->front().body; first.properties = items->front().properties; "
+        "(void)this->send(first); }",
     ),
     Mistake(
         "lag counts messages that a filter excludes",
