@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator's metrics; docs/operations/metrics.md describes them. Belongs to the thread of the
+// The operator's metrics; docs/reference/metrics.md describes them. Belongs to the thread of the
 // reconciler.
 #pragma once
 

@@ -19,7 +19,7 @@ image:
 
 # One replica is active at a time.
 replicas: 1
-# Further keys of docs/operations/configuration.md#cluster-operator.
+# Further keys of docs/reference/configuration.md#cluster-operator.
 config:
   logFormat: json
 # Up to four Helm processes work at once, and six more wait for hooks. Each takes up to 100 MB.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Default values. Each value is described in values.schema.json and in
-# docs/operations/kubernetes-values.md.
+# docs/reference/kubernetes-values.md.
 nameOverride: ""
 fullnameOverride: ""
 clusterDomain: cluster.local

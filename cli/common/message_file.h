@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lines of a message file, which `gantry standby surplus` writes and `gantry produce --file`
-// sends (docs/operations/cli.md). Pure functions.
+// sends (docs/reference/cli.md). Pure functions.
 #pragma once
 
 #include <string>

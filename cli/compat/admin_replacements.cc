@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `gantry` command for each mqadmin command that has one, as docs/protocol/mqadmin.md lists
-// them.
+// The `gantry` command for each mqadmin command that has one, as docs/reference/protocol/mqadmin.md
+// lists them.
 #include <array>
 #include <string_view>
 

@@ -20,7 +20,7 @@ enum class Severity : std::uint8_t {
 
 struct Finding {
   Severity severity;
-  std::string_view check;  // its name in docs/operations/doctor.md; scripts rely on it
+  std::string_view check;  // its name in docs/reference/doctor.md; scripts rely on it
   Subject subject;
   std::string what;
   std::string remedy;

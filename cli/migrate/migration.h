@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two sides of a live migration (docs/adr/0050-live-migration.md). All state is read from the
-// brokers, so every step can be repeated.
+// The two sides of a live migration (docs/internals/adr/0050-live-migration.md). All state is read
+// from the brokers, so every step can be repeated.
 #pragma once
 
 #include <algorithm>

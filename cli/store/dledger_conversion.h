@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rewrites a DLedger store as one that a single Gantry broker opens
-// (docs/adr/0039-dledger-stores-are-converted-offline.md).
+// (docs/internals/adr/0039-dledger-stores-are-converted-offline.md).
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The backups that a leader with tiered storage writes of everything that its segments lack. They
-// share their pieces. Format: docs/formats/segment.md#recovery-points. All calls block; one thread
-// at a time.
+// share their pieces. Format: docs/internals/formats/segment.md#recovery-points. All calls block;
+// one thread at a time.
 #pragma once
 
 #include <map>

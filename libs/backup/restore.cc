@@ -41,8 +41,8 @@ Result<void> write_log(io::FileSystem& files, const std::string& directory, Arch
   return files.sync_directory(directory);
 }
 
-// As after the loss of a majority (docs/adr/0009), except that nobody is given up: the old group
-// may still be serving, and must go on if the two ever meet.
+// As after the loss of a majority (docs/internals/adr/0009), except that nobody is given up: the
+// old group may still be serving, and must go on if the two ever meet.
 Result<void> write_identity(io::FileSystem& files, const std::string& path,
                             const Manifest& manifest, const raft::Member& self,
                             std::vector<raft::Recovery> recoveries) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the members of a site, and changes the roles of its broker sets (docs/protocol/sites.md).
-// Calls block for their requests, but never sleep. Owned by one thread.
+// Lists the members of a site, and changes the roles of its broker sets
+// (docs/internals/protocol/sites.md). Calls block for their requests, but never sleep. Owned by one
+// thread.
 #pragma once
 
 #include <cstdint>

@@ -68,7 +68,7 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::grpc_admin_server_enable>(
         {.key = "grpcAdminServerEnable",
          .type = OptionType::kBool,
-         .description = "Enable the [gRPC Admin service](../protocol/grpc-admin.md).",
+         .description = "Enable the [gRPC Admin service](protocol/grpc-admin.md).",
          .gantry_only = true}),
     row<&B::grpc_admin_server_auth_enable>(
         {.key = "grpcAdminServerAuthEnable",
@@ -133,17 +133,18 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                         "least 16 characters.",
          .default_note = "none: any peer that knows a member's uuid is accepted",
          .gantry_only = true}),
-    row<&B::set_removed_store_aside>({.key = "setRemovedStoreAside",
-                                      .type = OptionType::kBool,
-                                      .description =
-                                          "At start-up, [rename the store of a removed "
-                                          "member](members.md#removing-a-member) and start empty.",
-                                      .gantry_only = true}),
+    row<&B::set_removed_store_aside>(
+        {.key = "setRemovedStoreAside",
+         .type = OptionType::kBool,
+         .description = "At start-up, [rename the store of a removed "
+                        "member](../operations/members.md#removing-a-member) and start empty.",
+         .gantry_only = true}),
     row<&B::max_feature_level>(
         {.key = "maxFeatureLevel",
          .type = OptionType::kInt,
          .description = "Highest feature level that the broker set reaches by itself, so that an "
-                        "[upgrade can be undone](upgrade.md#keep-the-way-back). 0 means no limit.",
+                        "[upgrade can be undone](../operations/upgrade.md#keep-the-way-back). 0 "
+                        "means no limit.",
          .min = 0,
          .max = 1000,
          .gantry_only = true}),
@@ -175,7 +176,7 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
         {.key = "storeHostExternal",
          .type = OptionType::kBool,
          .description = "Put `leaderExternalAddress` into new messages and their ids, so that "
-                        "[external tools](outside.md#message-ids) can look them up.",
+                        "[external tools](../operations/outside.md#message-ids) can look them up.",
          .change = Change::kLive,
          .gantry_only = true}),
     row<&B::namesrv_addr>({.key = "namesrvAddr",
@@ -237,8 +238,9 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::raft_tls_mode>(
         {.key = "raftTlsMode",
          .type = OptionType::kEnum,
-         .description = "[Mutual TLS between members](access.md#between-members). `permissive` "
-                        "connects with TLS but also accepts plaintext.",
+         .description =
+             "[Mutual TLS between members](../operations/access.md#between-members). `permissive` "
+             "connects with TLS but also accepts plaintext.",
          .enum_values = kTlsServerModes,
          .gantry_only = true}),
     row<&B::raft_tls_name>({.key = "raftTlsName",
@@ -251,7 +253,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::site_name>(
         {.key = "siteName",
          .type = OptionType::kString,
-         .description = "Name of this site, if the cluster has a [standby](standby.md).",
+         .description =
+             "Name of this site, if the cluster has a [standby](../operations/standby.md).",
          .gantry_only = true}),
     row<&B::site_role>(
         {.key = "siteRole",
@@ -291,10 +294,11 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                         "authority also signs other certificates.",
          .gantry_only = true}),
     // Access control.
-    row<&B::authentication_enabled>({.key = "authenticationEnabled",
-                                     .type = OptionType::kBool,
-                                     .description = "Require clients to [authenticate](access.md).",
-                                     .change = Change::kLive}),
+    row<&B::authentication_enabled>(
+        {.key = "authenticationEnabled",
+         .type = OptionType::kBool,
+         .description = "Require clients to [authenticate](../operations/access.md).",
+         .change = Change::kLive}),
     row<&B::authorization_enabled>({.key = "authorizationEnabled",
                                     .type = OptionType::kBool,
                                     .description = "Check requests against the user's ACL rules.",
@@ -344,7 +348,7 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
         {.key = "httpTokenFile",
          .type = OptionType::kString,
          .description = "File with a token of at least 16 characters. HTTP requests that change "
-                        "state must [present this token](access.md#the-http-port).",
+                        "state must [present this token](../operations/access.md#the-http-port).",
          .default_note = "none: no token required",
          .gantry_only = true}),
     // Process.

@@ -64,8 +64,8 @@ constexpr auto kStoreRows = std::to_array<Binding<BrokerConfig>>({
     row<&BrokerConfig::dedup_window_s>(
         {.key = "dedupWindow",
          .type = OptionType::kDuration,
-         .description =
-             "How long a topic with [deduplication](deduplication.md) recognises a message.",
+         .description = "How long a topic with [deduplication](../operations/deduplication.md) "
+                        "recognises a message.",
          .change = Change::kLive,
          .unit = TimeUnit::kSeconds,
          .min = 1,

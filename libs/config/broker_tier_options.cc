@@ -10,16 +10,16 @@ constexpr auto kTierRows = std::to_array<Binding<BrokerConfig>>({
     row<&BrokerConfig::topic_retention_enable>(
         {.key = "topicRetentionEnable",
          .type = OptionType::kBool,
-         .description =
-             "Apply the topic attribute [`reserve.time`](tiered-storage.md#retention-per-topic) "
-             "also without `tierPlace`.",
+         .description = "Apply the topic attribute "
+                        "[`reserve.time`](../operations/tiered-storage.md#retention-per-topic) "
+                        "also without `tierPlace`.",
          .change = Change::kLive,
          .gantry_only = true}),
     row<&BrokerConfig::tier_place>(
         {.key = "tierPlace",
          .type = OptionType::kString,
-         .description =
-             "`s3://BUCKET/PREFIX` or a shared directory for [tiered storage](tiered-storage.md).",
+         .description = "`s3://BUCKET/PREFIX` or a shared directory for [tiered "
+                        "storage](../operations/tiered-storage.md).",
          .gantry_only = true}),
     row<&BrokerConfig::tier_reserved_time_hours>(
         {.key = "tieredStoreFileReservedTime",
@@ -77,16 +77,17 @@ constexpr auto kTierRows = std::to_array<Binding<BrokerConfig>>({
     row<&BrokerConfig::tier_accept_loss_before>(
         {.key = "tierAcceptLossBefore",
          .type = OptionType::kLong,
-         .description = "Let a single broker start without the [corrupt "
-                        "records](disks.md#corruption-after-a-crash) before this log position.",
+         .description =
+             "Let a single broker start without the [corrupt "
+             "records](../operations/disks.md#corruption-after-a-crash) before this log position.",
          .min = 0,
          .gantry_only = true}),
     row<&BrokerConfig::tier_take_over>(
         {.key = "tierTakeOver",
          .type = OptionType::kBool,
-         .description =
-             "Let a restored set [replace its original](tiered-storage.md#replace-the-original) as "
-             "the owner of `tierPlace`, once that has stopped.",
+         .description = "Let a restored set [replace its "
+                        "original](../operations/tiered-storage.md#replace-the-original) as "
+                        "the owner of `tierPlace`, once that has stopped.",
          .gantry_only = true}),
 });
 

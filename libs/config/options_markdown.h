@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tables of docs/operations/configuration.md, from the tables of options. A test keeps the page
+// The tables of docs/reference/configuration.md, from the tables of options. A test keeps the page
 // equal to them.
 #pragma once
 

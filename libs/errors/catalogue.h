@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What each error number means. `gantry explain` and docs/operations/errors.md show these texts.
+// What each error number means. `gantry explain` and docs/reference/errors.md show these texts.
 #pragma once
 
 #include <span>

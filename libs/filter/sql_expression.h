@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An SQL92 expression over the properties of a message, with which a consumer chooses messages. The
-// language and its results are RocketMQ's (docs/protocol/sql92.md). Parsed once, then a value that
-// any thread may use.
+// language and its results are RocketMQ's (docs/reference/protocol/sql92.md). Parsed once, then a
+// value that any thread may use.
 #pragma once
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // The key index files that Apache RocketMQ left behind (`store/index/<yyyyMMddHHmmssSSS>`), read
 // only, so that a store that was taken over stays searchable without reading its log again. Nothing
 // in the files is trusted: counts, links and sizes are checked against the file. File format:
-// docs/formats/key-index.md.
+// docs/internals/formats/key-index.md.
 //
 // Opened at start; afterwards every function may be called from every thread. search() waits for
 // the disk. Usually handed to KeyIndex, which asks it on its reader thread.

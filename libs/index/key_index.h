@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The message key index: which records carry a key. A derived store: it is a function of the
 // committed log, is never on the path of durability, and can be deleted and rebuilt. File format:
-// docs/formats/key-index.md.
+// docs/internals/formats/key-index.md.
 //
 // How it works. put() appends to a flat buffer in memory. A full buffer is sealed and handed to the
 // index's own worker thread, which sorts it by hash and writes it as one immutable *run* file; runs

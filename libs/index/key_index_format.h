@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bytes of a run file (docs/formats/key-index.md): header, blocks of fixed-width entries sorted
-// by (hash, position), and the fence (first hash of each block). Little-endian. Pure: no I/O.
+// The bytes of a run file (docs/internals/formats/key-index.md): header, blocks of fixed-width
+// entries sorted by (hash, position), and the fence (first hash of each block). Little-endian.
+// Pure: no I/O.
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The bounds of all consume queues at a clean stop, so that the next start opens no queue file
-// (docs/formats/consume-queue.md#bounds-file).
+// (docs/internals/formats/consume-queue.md#bounds-file).
 #pragma once
 
 #include <cstdint>

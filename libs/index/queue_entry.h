@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One entry of a consume queue: where its message is. File format: docs/formats/consume-queue.md.
+// One entry of a consume queue: where its message is. File format:
+// docs/internals/formats/consume-queue.md.
 #pragma once
 
 #include <algorithm>

@@ -101,7 +101,7 @@ class QueueStore {
   bool limit_memory(WorkBudget& budget);
   std::size_t dirty_count() const { return dirty_.size(); }  // queues that may have such entries
   // What has to be synced so that everything appended so far is on disk; any thread may do it.
-  // Files are named and opened one at a time (docs/adr/0008-several-syncs.md).
+  // Files are named and opened one at a time (docs/internals/adr/0008-several-syncs.md).
   struct SyncWork {
     LogPosition up_to;
     std::vector<std::string> files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the messages of a topic that have a tag. No index of tags is kept, as each message would
 // pay for it: the entries of consume queues hold the hash of its tags, and a search walks them from
-// the newest message back (docs/formats/consume-queue.md).
+// the newest message back (docs/internals/formats/consume-queue.md).
 #pragma once
 
 #include <atomic>

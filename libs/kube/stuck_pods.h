@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces outdated pods of a release's StatefulSets that cannot start or never become ready. The
 // leader's sidecar restarts all others, but a set with such pods may have no leader
-// (docs/adr/0012-members-follow-pods.md). Volume claims are never touched.
+// (docs/internals/adr/0012-members-follow-pods.md). Volume claims are never touched.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

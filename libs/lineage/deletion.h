@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rule for deleting or replacing a copy of a broker set's log. docs/adr/0056-lineage.md lists
-// its callers. Pure.
+// The rule for deleting or replacing a copy of a broker set's log.
+// docs/internals/adr/0056-lineage.md lists its callers. Pure.
 #pragma once
 
 #include "lineage/lineage.h"

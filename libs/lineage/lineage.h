@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The history of a copy of a broker set's log, and how two copies relate
-// (docs/adr/0056-lineage.md). A copy is a store, a backup or a recovery point. Pure functions.
+// (docs/internals/adr/0056-lineage.md). A copy is a store, a backup or a recovery point. Pure
+// functions.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One RocketMQ remoting command: the frame and its header, decoded without allocation (CommandView)
-// or owned (Command). Format: docs/protocol/remoting.md. Pure: no I/O, threads or clock.
+// or owned (Command). Format: docs/reference/protocol/remoting.md. Pure: no I/O, threads or clock.
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The system groups in which the operator records who owns topics, groups and users
-// (docs/adr/0013-the-operator-compares-and-has-no-finalizers.md).
+// (docs/internals/adr/0013-the-operator-compares-and-has-no-finalizers.md).
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The stored message record: the unit of the CommitLog and the body of pull answers.
-// Layout: docs/formats/commit-log.md (RocketMQ's, versions V1 and V2). Pure: no I/O.
+// Layout: docs/internals/formats/commit-log.md (RocketMQ's, versions V1 and V2). Pure: no I/O.
 #pragma once
 
 #include <array>

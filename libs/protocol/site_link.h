@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Codes 290023 to 290025: the link over which a standby follows (docs/protocol/sites.md).
+// Codes 290023 to 290025: the link over which a standby follows (docs/internals/protocol/sites.md).
 #pragma once
 
 #include <map>

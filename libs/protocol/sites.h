@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Codes 290021, 290022, 290026 and 290027: what NameServers and tools know of a primary site and
-// its standby (docs/protocol/sites.md).
+// its standby (docs/internals/protocol/sites.md).
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The detailed form of a static topic's mapping: the body of code 513, a part of the response to
 // 351, and config/topicQueueMapping.json. Gantry supports only mappings that never moved a queue
-// (docs/adr/0021-static-topics-have-a-fixed-mapping.md).
+// (docs/internals/adr/0021-static-topics-have-a-fixed-mapping.md).
 #pragma once
 
 #include <cstdint>

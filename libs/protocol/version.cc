@@ -12,7 +12,7 @@ struct Release {
   const char* name;
 };
 
-// Ascending. Source: docs/protocol/remoting.md.
+// Ascending. Source: docs/reference/protocol/remoting.md.
 constexpr Release kReleases[] = {
     {28, "V3_0_7_SNAPSHOT"}, {37, "V3_0_11"},          {62, "V3_1_8_SNAPSHOT"}, {121, "V3_4_9"},
     {213, "V4_0_0"},         {232, "V4_1_0_SNAPSHOT"}, {233, "V4_1_0"},         {253, "V4_2_0"},

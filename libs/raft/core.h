@@ -18,7 +18,7 @@
 //  - If retention has trimmed the log that a member needs, it gets a state snapshot and then the
 //    remaining log. The driver sends the snapshot in pieces; the core treats them as heartbeats.
 //  - If a quorum is lost for good, an operator can restart the broker set as a new Raft group of
-//    one voter (recover(); docs/adr/0009-recovery-without-a-majority.md).
+//    one voter (recover(); docs/internals/adr/0009-recovery-without-a-majority.md).
 #pragma once
 
 #include <cstdint>

@@ -85,7 +85,7 @@ struct Membership {
   bool operator==(const Membership&) const = default;
 
   // Lines `member=<id> <number> voter|learner <address>`, then `recovery=<id> <id of a member that
-  // was given up>…`. docs/protocol/sites.md has the lines of eras.
+  // was given up>…`. docs/internals/protocol/sites.md has the lines of eras.
   std::string encode() const;
   static Result<Membership> decode(std::string_view body);
 };

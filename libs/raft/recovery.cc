@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Core: how a group goes on that cannot elect anybody any more, because voters are lost for good.
-// docs/adr/0009-recovery-without-a-majority.md says why this is safe.
+// docs/internals/adr/0009-recovery-without-a-majority.md says why this is safe.
 #include <algorithm>
 
 #include "raft/core.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How much a server reads on its event loop in one go (docs/operations/limits.md).
+// How much a server reads on its event loop in one go (docs/reference/limits.md).
 #pragma once
 
 #include <string_view>

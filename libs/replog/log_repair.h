@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces corrupt committed records with another member's copy, and serves such copies
-// (docs/adr/0047-repairing-corruption.md). It has no thread or timer before it is needed. Owned by
-// the Replica; log shard only.
+// (docs/internals/adr/0047-repairing-corruption.md). It has no thread or timer before it is needed.
+// Owned by the Replica; log shard only.
 #pragma once
 
 #include <cstdint>

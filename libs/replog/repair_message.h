@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What members send each other to repair a corrupt log (docs/protocol/peer.md#repairs).
+// What members send each other to repair a corrupt log (docs/internals/protocol/peer.md#repairs).
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads runs of adjacent records without touching their neighbours: one system call per run, and
-// no read-ahead by the kernel (docs/adr/0040-reading-along-a-queue.md). Only for committed records,
-// which never change. Log shard only; never waits for the disk.
+// no read-ahead by the kernel (docs/internals/adr/0040-reading-along-a-queue.md). Only for
+// committed records, which never change. Log shard only; never waits for the disk.
 #pragma once
 
 #include <deque>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far the log has been written, kept outside the store's volume (docs/adr/0036). After an
-// unclean stop it proves that the volume has kept everything that this member acknowledged.
-// Log shard only.
+// How far the log has been written, kept outside the store's volume (docs/internals/adr/0036).
+// After an unclean stop it proves that the volume has kept everything that this member
+// acknowledged. Log shard only.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a long job on the shard in short slices, and serves clients in between
-// (docs/adr/0061-periodic-work-in-slices.md). Shard only.
+// (docs/internals/adr/0061-periodic-work-in-slices.md). Shard only.
 #pragma once
 
 #include <algorithm>

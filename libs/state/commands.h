@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builders of state commands: the body of a record in the command topic, which every member applies
 // in log order (StateMachine). A command carries everything the leader decided, its clock included,
-// so that applying it needs neither clock nor randomness. Format: docs/formats/command.md.
+// so that applying it needs neither clock nor randomness. Format:
+// docs/internals/formats/command.md.
 //
 // Pure functions, usable on every thread. Normally called through Proposals and OffsetManager,
 // which also keep the leader's view; direct use is for tools and tests.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lite topics of a broker set, as committed (docs/adr/0020-lite-topics.md). There may be
-// millions, so this table holds as little of each as it can: where its newest message lies in the
-// log, and every 64th. From there, records lead back to the messages before them. Changed only by
-// StateMachine; readers use it on the log shard.
+// The lite topics of a broker set, as committed (docs/internals/adr/0020-lite-topics.md). There may
+// be millions, so this table holds as little of each as it can: where its newest message lies in
+// the log, and every 64th. From there, records lead back to the messages before them. Changed only
+// by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <cstddef>

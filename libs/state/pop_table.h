@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumers have taken by POP and not acknowledged yet, as committed (docs/adr/0019-pop.md).
-// There is one window for each group and queue. It begins at the group's committed offset; what
-// lies in it without a lease is done with. A queue without leases needs no window. Changed only by
-// StateMachine; readers use it on the log shard.
+// What consumers have taken by POP and not acknowledged yet, as committed
+// (docs/internals/adr/0019-pop.md). There is one window for each group and queue. It begins at the
+// group's committed offset; what lies in it without a lease is done with. A queue without leases
+// needs no window. Changed only by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <cstdint>

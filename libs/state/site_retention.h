@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The settings by which a primary site deletes messages. A site that takes over inherits those that
-// keep more than its own (docs/adr/0056-lineage.md).
+// keep more than its own (docs/internals/adr/0056-lineage.md).
 #pragma once
 
 #include <cstdint>

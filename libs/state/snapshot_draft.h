@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A snapshot on its way into its file. A small body stays in memory until commit(). A large one
 // goes into the temporary file piece by piece, so that a snapshot takes little memory beside the
-// state. One thread at a time. Format: docs/formats/snapshot.md.
+// state. One thread at a time. Format: docs/internals/formats/snapshot.md.
 #pragma once
 
 #include <cstdint>

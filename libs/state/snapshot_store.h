@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Snapshots of the state machine on disk: `<directory>/state-<20-digit position>`, the two newest
 // valid ones. They are primary data: the log before the older one may be gone. Format:
-// docs/formats/snapshot.md.
+// docs/internals/formats/snapshot.md.
 //
 // save(), load() and read() block on the disk: call them on a background thread, one at a time; the
 // object has no lock. durable_position() may be read only while neither save() nor load() runs.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the state as it was when this object was made, in slices between which records may be
-// applied (docs/adr/0061-periodic-work-in-slices.md). Before StateMachine changes a row that is not
-// encoded yet, it has the row encoded and kept. The bytes are the body of a snapshot. Log shard
-// only.
+// applied (docs/internals/adr/0061-periodic-work-in-slices.md). Before StateMachine changes a row
+// that is not encoded yet, it has the row encoded and kept. The bytes are the body of a snapshot.
+// Log shard only.
 #pragma once
 
 #include <cstdint>

@@ -195,7 +195,7 @@ class StateMachine {
   // Returns a hash of the contents of all tables, excluding applied(). It scans every table.
   std::uint64_t digest() const;
 
-  // The body of a snapshot at applied(). Format: docs/formats/snapshot.md.
+  // The body of a snapshot at applied(). Format: docs/internals/formats/snapshot.md.
   std::string serialize_snapshot() const;
   // Passes the snapshot's body to `take` in small pieces. Twice as fast as serialize_snapshot().
   void write_snapshot(const std::function<void(std::string_view)>& take) const;

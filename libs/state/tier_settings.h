@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The settings that delete data from the bucket. For each of them, the larger value keeps more
-// (docs/adr/0048-deletions-in-the-bucket.md). Plain value.
+// (docs/internals/adr/0048-deletions-in-the-bucket.md). Plain value.
 #pragma once
 
 #include <algorithm>

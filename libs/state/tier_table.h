@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The catalog of tiered storage: which objects of the bucket hold messages, which are being
-// written, and which may be deleted (docs/adr/0042-tiered-storage.md). Changed only by
+// written, and which may be deleted (docs/internals/adr/0042-tiered-storage.md). Changed only by
 // StateMachine.
 #pragma once
 

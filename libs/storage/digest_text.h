@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The value of the property __GANTRY_DEDUP (docs/formats/consume-queue.md). Unlike hexadecimal
-// digits, its letters convert without a loop.
+// The value of the property __GANTRY_DEDUP (docs/internals/formats/consume-queue.md). Unlike
+// hexadecimal digits, its letters convert without a loop.
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the oldest log files missing at start-up (docs/adr/0047-repairing-corruption.md). Without
-// them, the indexes would load as if retention had deleted these files. Blocks.
+// Finds the oldest log files missing at start-up (docs/internals/adr/0047-repairing-corruption.md).
+// Without them, the indexes would load as if retention had deleted these files. Blocks.
 #pragma once
 
 #include "storage/parts.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rebuilds the damaged ranges of consume queues from the log, in the background
-// (docs/adr/0047-repairing-corruption.md). Log shard only.
+// (docs/internals/adr/0047-repairing-corruption.md). Log shard only.
 #pragma once
 
 #include <cstdint>

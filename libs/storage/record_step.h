@@ -3,7 +3,7 @@
 // timer, writes a timer again, or ends a transaction. Applying the record takes the step, so
 // message and progress are never apart. Or it leads to the message before it in a lite topic. The
 // step stands in the record's preparedTransactionOffset, which clients cannot set
-// (docs/adr/0002-delay-step-in-record-field.md, 0010-transactions.md, 0017-timers.md,
+// (docs/internals/adr/0002-delay-step-in-record-field.md, 0010-transactions.md, 0017-timers.md,
 // 0020-lite-topics.md). Pure functions.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What records say about transactions (docs/adr/0010-transactions.md). Pure functions.
+// What records say about transactions (docs/internals/adr/0010-transactions.md). Pure functions.
 #pragma once
 
 #include <cstdint>

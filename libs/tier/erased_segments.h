@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A full bucket must delete segments that the newest recovery point still lists. Empty marker
-// objects tell a restore what became of them (docs/formats/segment.md#markers). All calls block.
+// objects tell a restore what became of them (docs/internals/formats/segment.md#markers). All calls
+// block.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which broker set may delete the objects under a prefix. A restored or recovered set is a new
-// lineage, and inherits the objects of the earlier ones (docs/adr/0048-deletions-in-the-bucket.md).
-// All calls block. Any thread.
+// lineage, and inherits the objects of the earlier ones
+// (docs/internals/adr/0048-deletions-in-the-bucket.md). All calls block. Any thread.
 #pragma once
 
 #include "bucket/bucket.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The objects of a segment, and how their pieces are encoded (docs/formats/segment.md). Pure.
+// The objects of a segment, and how their pieces are encoded (docs/internals/formats/segment.md).
+// Pure.
 #pragma once
 
 #include <cstdint>

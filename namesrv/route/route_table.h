@@ -4,7 +4,7 @@
 // object per NameServer, owned by NamesrvApp and only touched on its shard.
 //
 // Nothing here is stored on disk: brokers register again every 30 s, so a NameServer that starts
-// empty is complete after one round. Rules and deviations: docs/protocol/namesrv.md.
+// empty is complete after one round. Rules and deviations: docs/reference/protocol/namesrv.md.
 #pragma once
 
 #include <compare>

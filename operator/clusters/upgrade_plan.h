@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The next step of a change of version: waves of broker sets, then finalization or a rollback
-// (docs/adr/0058-an-upgrade-can-be-undone.md). Pure.
+// (docs/internals/adr/0058-an-upgrade-can-be-undone.md). Pure.
 //
 // The chart's value `managedUpgrade` holds the decisions, so they take effect together with the
 // manifests. The resource's `status.upgrade` holds only times; losing it repeats a wait.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which resource owns each topic, group or user. Every broker set stores all records, so they are
-// part of its backups (docs/adr/0013-the-operator-compares-and-has-no-finalizers.md). One thread.
+// part of its backups (docs/internals/adr/0013-the-operator-compares-and-has-no-finalizers.md). One
+// thread.
 #pragma once
 
 #include <cstdint>

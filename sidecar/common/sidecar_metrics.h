@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The sidecar's metrics; docs/operations/metrics.md describes them. Each object belongs to the
+// The sidecar's metrics; docs/reference/metrics.md describes them. Each object belongs to the
 // thread that writes it.
 #pragma once
 

@@ -53,7 +53,7 @@ def commands(program, *words):
 def configuration_keys():
     for server in SERVERS:
         yield from (f"{server} {key}" for key in re.findall(r"^(\w+) ?[=:]", output(f"gantry-{server}", "--print-config"), re.M))
-    page = (ROOT / "docs/operations/configuration.md").read_text()  # a unit test keeps it equal to the programs
+    page = (ROOT / "docs/reference/configuration.md").read_text()  # a unit test keeps it equal to the programs
     for program, table in re.findall(r"<!-- (\w+) options(.*?)<!-- end", page, re.S):
         for keys in re.findall(r"^\| (`\w+`(?:, `\w+`)*)", table, re.M):
             yield from (f"{program} (documented) {key}" for key in re.findall(r"\w+", keys))

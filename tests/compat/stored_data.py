@@ -112,7 +112,7 @@ def faults_of(folder, expected):
 
 def check(folder, release, rebuild_queues):
     unpack(release / "store.tar.gz", folder)
-    if rebuild_queues:  # as docs/formats/raft-files.md describes
+    if rebuild_queues:  # as docs/internals/formats/raft-files.md describes
         shutil.rmtree(folder / "store/consumequeue")
         (folder / "store/raft/checkpoint").unlink()
     faults = []

@@ -30,7 +30,7 @@ def plateau():
 
 @test("figures.the-readme-has-those-of-the-benchmarks")
 def readme():
-    pages = [read("docs/benchmarks.md"), read("docs/benchmarks-sets.md")]
+    pages = [read("docs/reference/benchmarks.md"), read("docs/reference/benchmarks-sets.md")]
     assert all(len(re.findall(r"commit [0-9a-f]{7}", page)) == 1 for page in pages)
     section = read("README.md").partition("## Performance")[2].partition("\n## ")[0]
     cells = [cell for line in section.splitlines() for cell in line.split("|")[2:]]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./dev test contains a test for each rule of docs/architecture.md."""
+"""./dev test contains a test for each rule of docs/internals/architecture.md."""
 
 import fnmatch
 import re
@@ -28,7 +28,7 @@ def is_quick(reference, quick_integration_tests):
 
 @test("gate.has-a-test-for-each-rule")
 def rules():
-    section = (ROOT / "docs/architecture.md").read_text().partition("\n## Rules\n")[2].partition("\n## ")[0]
+    section = (ROOT / "docs/internals/architecture.md").read_text().partition("\n## Rules\n")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| (\d+) \|.*\|([^|]*)\|$", section, re.M)
     expect(rows and [int(number) for number, _ in rows] == list(range(1, len(rows) + 1)), f"the table has the rules {rows}")
     tests = integration_tests("--tier", "quick")
@@ -45,7 +45,7 @@ def patterns():
 
 @test("gate.each-promise-names-its-check-and-tests")
 def promises():
-    table = (ROOT / "docs/guarantees.md").read_text().partition("| promise | check | tests |")[2]
+    table = (ROOT / "docs/start/guarantees.md").read_text().partition("| promise | check | tests |")[2]
     rows = re.findall(r"^\| (.*) \|(.*)\| (.*) \|$", table, re.M)
     simulator = "".join(path.read_text() for path in (ROOT / "tests/sim/features").rglob("*.cc"))
     tests = integration_tests()

@@ -61,7 +61,7 @@ def look_at_members(reader):
         said = follow_both(reader, commands)
         expect("leader" in said and "mq-gantry-broker-0-2" in said, said)
     hook = next(c for c in get("pod", POD)["spec"]["containers"] if c["name"] == "broker")["lifecycle"]["preStop"]["exec"]["command"]
-    shown = example("docs/operations/sidecar.md", "gantry-sidecar drain", {"--linger 12": "--linger 1"})
+    shown = example("docs/reference/sidecar.md", "gantry-sidecar drain", {"--linger 12": "--linger 1"})
     expect(" ".join(hook).endswith(shown.strip()), f"the hook is {hook}")
 
 
@@ -99,7 +99,7 @@ def use_the_operator(reader, folder):
 
 
 def open_and_close(reader, folder):
-    (folder / "policy.yaml").write_text(example("docs/operations/ports.md", "networkPolicy"))
+    (folder / "policy.yaml").write_text(example("docs/reference/ports.md", "networkPolicy"))
     reader.options += f" -f {folder}/policy.yaml"
     said = reader.follow(example("docs/operations/kubernetes.md", "external.enabled"))
     expect("NAMESRV_ADDR" in said, said)

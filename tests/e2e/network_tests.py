@@ -13,7 +13,7 @@ from harness.shell import ROOT, kubectl, kubectl_json, run, say
 from suite import expect, test
 
 PORTS = {"broker": (10911, 10909, 8081, 10912, 5557, 5559), "namesrv": (9876, 5558), "operator": (5560, 5561, 5580)}
-# The table of docs/operations/ports.md, by the key of networkPolicy that names a pod.
+# The table of docs/reference/ports.md, by the key of networkPolicy that names a pod.
 ALLOWED = {"nobody": set(), "prometheus": {5557, 5559, 5558, 5560}, "keda": {5561}, "console": {5580},
            "clients": {10911, 10909, 8081, 9876}}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Fuzz targets; docs/testing.md says how to run them. With GANTRY_FUZZ (the dev preset) they are libFuzzer programs.
+# Fuzz targets; docs/internals/testing.md says how to run them. With GANTRY_FUZZ (the dev preset) they are libFuzzer programs.
 # Otherwise they only replay the inputs that they are given.
 # gantry_fuzzer(NAME n SRCS ... DEPS our libs... LINK third-party targets...)
 #   Corpus: tests/fuzz/corpus/<n>/ and <n>.tar.xz. The target `fuzzers` builds all of them.

@@ -14,7 +14,7 @@ from harness.runner import test
 from harness.wait import until
 from rpc.client import Client, ok
 
-METRICS_PAGE = Path(__file__).resolve().parents[2] / "docs/operations/metrics.md"
+METRICS_PAGE = Path(__file__).resolve().parents[2] / "docs/reference/metrics.md"
 
 
 class Scaled(Sets):

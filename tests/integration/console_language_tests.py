@@ -44,7 +44,7 @@ def translations(_):
 
 @test("console.every-check-has-a-title")
 def titles(_):
-    manual = (ROOT / "docs/operations/doctor.md").read_text()
+    manual = (ROOT / "docs/reference/doctor.md").read_text()
     checks = set(re.findall(r"^\| `([\w-]+)` \| (?:problem|warning|advice) ", manual, re.M))
     titled = set(re.findall(r"'([\w-]+)': t`", (WEB / "checks.js").read_text()))
     assert checks == titled, f"no title: {checks - titled}; no check: {titled - checks}"

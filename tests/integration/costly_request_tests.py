@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Requests whose work would be the product of two sizes that the client chooses: docs/operations/limits.md."""
+"""Requests whose work would be the product of two sizes that the client chooses: docs/reference/limits.md."""
 import contextlib
 import json
 import struct

@@ -29,7 +29,7 @@ def expect(*pairs):
 @test("errors.every-request-code-is-refused-with-a-number")
 def every_code(context):
     known = {entry["number"] for entry in entries()}
-    codes = [int(code) for code in re.findall(r"^\| (\d+) \|", (ROOT / "docs/protocol/request-codes.md").read_text(), re.M)]
+    codes = [int(code) for code in re.findall(r"^\| (\d+) \|", (ROOT / "docs/reference/protocol/request-codes.md").read_text(), re.M)]
     strange = {**pull_ext("Missing", 0, 0), "group": "g", "producerGroup": "p", "clientId": "c", "offset": "7", "key": "k", "namespace": "n"}
     seen = []
     for server in (one_broker(context, "autoCreateSubscriptionGroup=false"), NameServer(context)):

@@ -9,7 +9,7 @@ from harness.runner import test
 from harness.tool import gantry
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/operations/errors.md"
+PAGE = ROOT / "docs/reference/errors.md"
 MARK = "<!-- The rest of this page is made from libs/errors/entries. -->\n"
 NOWHERE = "127.0.0.1:1"
 
@@ -88,7 +88,7 @@ def destructive(_):
 
 @test("errors.advice-names-only-keys-and-pages-that-exist")
 def keys_and_pages(_):
-    configuration = (ROOT / "docs/operations/configuration.md").read_text()
+    configuration = (ROOT / "docs/reference/configuration.md").read_text()
     for entry in entries():
         for quoted in re.findall(r"`([^`]*)`", entry["cause"] + entry["remedy"]):
             assert quoted.startswith("gantry") or f"\n| `{quoted}`" in configuration, (quoted, entry)

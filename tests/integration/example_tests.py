@@ -63,11 +63,11 @@ def configuration(context):
     (context.work / "broker.yaml").write_text("\n\nbrokerNmae: a\n\n\n\nlistenPort: ten\n")
     done = terminal.attempt(broker.replace("broker.conf", "broker.yaml"))
     assert done.returncode != 0, done
-    for line in example("docs/operations/configuration.md", "unknown key").splitlines():
+    for line in example("docs/reference/configuration.md", "unknown key").splitlines():
         assert line in done.stderr, (line, done)
 
     terminal.start(name_server, READY)
-    (context.work / "broker.yaml").write_text(example("docs/operations/configuration.md", "brokerClusterName") + "brokerIP1: 127.0.0.1\n")
+    (context.work / "broker.yaml").write_text(example("docs/reference/configuration.md", "brokerClusterName") + "brokerIP1: 127.0.0.1\n")
     terminal.start(broker.replace("broker.conf", "broker.yaml"), READY)
     wait_for_broker(terminal, "orders")
     assert re.search(r"shop +orders", terminal.run("gantry cluster"))
@@ -84,7 +84,7 @@ def maintenance(context):
 @test("examples.command-line")
 def command_line(context):
     terminal = Terminal(context).isolate()
-    up, create, produce, follow, *looks = example("docs/operations/cli.md", "gantry up").splitlines()
+    up, create, produce, follow, *looks = example("docs/reference/cli.md", "gantry up").splitlines()
     terminal.start(up, "Ctrl-C")
     terminal.run(f"{create}\n{produce}\ngantry consume orders --group billing --from earliest --count 1")
     follower = terminal.start(follow, "")
@@ -93,10 +93,10 @@ def command_line(context):
     assert "orders" in lag and "broker-a" in cluster, (lag, cluster)
 
     terminal.run("gantry topic create reminders; gantry produce reminders pay --key bill-17 --deliver-after 1d")
-    expect_lines(example("docs/operations/cli.md", "BROKER SET"), terminal.run(looks[-1]))
-    command, shown = transcript(example("docs/operations/cli.md", "$ gantry timer list"))
+    expect_lines(example("docs/reference/cli.md", "BROKER SET"), terminal.run(looks[-1]))
+    command, shown = transcript(example("docs/reference/cli.md", "$ gantry timer list"))
     expect_lines(shown, terminal.run(command))
-    command, shown = transcript(example("docs/operations/cli.md", "$ gantry topic describe"))
+    command, shown = transcript(example("docs/reference/cli.md", "$ gantry topic describe"))
     assert terminal.run(command, status=3) == shown
 
 
@@ -114,7 +114,7 @@ def completion(context):
     terminal = Terminal(context)
     for shell in ("zsh", "fish"):
         install.need_tool(shell, shell)
-    bash, zsh, fish = example("docs/operations/cli.md", "completion").splitlines()
+    bash, zsh, fish = example("docs/reference/cli.md", "completion").splitlines()
     ask = "COMP_WORDS=(gantry topic cr) COMP_CWORD=2; $(complete -p gantry | grep -o '_[a-z_]*') || true; echo $COMPREPLY"
     assert terminal.run(f"{bash}\n{ask}") == "create\n"
     (context.work / "functions").mkdir()
@@ -128,12 +128,12 @@ def completion(context):
 def doctor(context):
     terminal, broker = serving(context, "autoCreateTopicEnable=false")
     terminal.run("gantry topic create orders; gantry produce orders x --repeat 20; gantry consume orders --group billing --from earliest --count 1")
-    command, shown = transcript(example("docs/operations/doctor.md", "$ gantry doctor"))
+    command, shown = transcript(example("docs/reference/doctor.md", "$ gantry doctor"))
     until("a message to be late", lambda: "no-consumers" in terminal.attempt(f"{command} --max-wait 1ms").stdout)
     expect_lines(shown, terminal.attempt(f"{command} --max-wait 1ms").stdout)
     with broker.connect() as client:
         answer = client.call(310, send_ext("ordes", 0), b"x")
-    assert f"CODE: {answer.code}  DESC: {answer.header['remark']}\n" == example("docs/operations/errors.md", "CODE"), answer
+    assert f"CODE: {answer.code}  DESC: {answer.header['remark']}\n" == example("docs/reference/errors.md", "CODE"), answer
 
 
 @test("examples.access-control-tls-and-the-console")

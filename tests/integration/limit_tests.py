@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What clients can make grow has a bound, and an innocent client does not notice: docs/operations/limits.md."""
+"""What clients can make grow has a bound, and an innocent client does not notice: docs/reference/limits.md."""
 import contextlib
 import socket
 import struct

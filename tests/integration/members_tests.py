@@ -468,7 +468,7 @@ def command_line(context):
 
 @test("metrics.every-metric-of-our-own-is-documented")
 def documented(context):
-    page = Path(__file__).resolve().parents[2] / "docs/operations/metrics.md"
+    page = Path(__file__).resolve().parents[2] / "docs/reference/metrics.md"
     named = {n for n in re.findall(r"^\| `(gantry_\w+)`", page.read_text(), re.M) if not n.startswith(("gantry_namesrv_", "gantry_sidecar_", "gantry_operator_", "gantry_cluster_operator_"))}
     named = {n for n in named if not n.startswith(("gantry_site_", "gantry_standby_"))}  # see standby-operator.*
     group = Group(context)

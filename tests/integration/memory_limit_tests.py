@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Everything at once: "Memory pressure" in docs/operations/limits.md. The shares add up to more than the memory."""
+"""Everything at once: "Memory pressure" in docs/reference/limits.md. The shares add up to more than the memory."""
 import contextlib
 import itertools
 import json

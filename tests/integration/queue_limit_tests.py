@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Requests and connections that wait for their turn: docs/operations/limits.md."""
+"""Requests and connections that wait for their turn: docs/reference/limits.md."""
 import contextlib
 import socket
 from collections import Counter

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What one request may ask for, and what clients can make a server keep without many bytes: docs/operations/limits.md."""
+"""What one request may ask for, and what clients can make a server keep without many bytes: docs/reference/limits.md."""
 import contextlib
 import itertools
 import json

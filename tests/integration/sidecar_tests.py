@@ -233,7 +233,7 @@ def event_of_a_broker(context):
     assert answer.code == 0, answer
     ready = group.until("the Event about its end", lambda: api.event("b-0", "BrokerReady"))
     assert ready["type"] == "Normal" and "NameServerUnresolvable" in ready["message"], ready
-    for line, real in zip(example("docs/operations/sidecar.md", "BrokerReady").splitlines(), (event, ready), strict=True):
+    for line, real in zip(example("docs/reference/sidecar.md", "BrokerReady").splitlines(), (event, ready), strict=True):
         kind, reason, _, _, message = re.split(" {2,}", line)
         assert (kind, reason) == (real["type"], real["reason"]) and real["message"].startswith(message.removesuffix("…")), real
     assert group.readiness(broker)[0] == 200

@@ -229,7 +229,7 @@ def sidecars(context):
     west.wait("the label", lambda: api.labelled() == [pods[west.front()].pod])
 
     front = west.front()
-    page = (Path(__file__).resolve().parents[2] / "docs/operations/metrics.md").read_text()
+    page = (Path(__file__).resolve().parents[2] / "docs/reference/metrics.md").read_text()
     name = r"(gantry_(?:site|standby)_\w+)"
     configure(front, "fileReservedTime=1")  # a difference has its series only while it lasts
     west.wait("the difference", lambda: 'setting="fileReservedTime"' in front.request("GET", "/metrics")[1])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The tables that clients can fill, each up to its share of the memory: "Table limits" in docs/operations/limits.md."""
+"""The tables that clients can fill, each up to its share of the memory: "Table limits" in docs/reference/limits.md."""
 import contextlib
 import itertools
 import json

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Index files as Apache RocketMQ writes them (docs/formats/key-index.md), for tests.
+// Index files as Apache RocketMQ writes them (docs/internals/formats/key-index.md), for tests.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads Prometheus text and the tables of docs/operations/metrics.md, to compare the two.
+// Reads Prometheus text and the tables of docs/reference/metrics.md, to compare the two.
 #pragma once
 
 #include <algorithm>

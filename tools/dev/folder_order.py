@@ -30,11 +30,11 @@ def includes(root: Path, top: str) -> Iterator[tuple[Path, str, str]]:
 
 
 def order_violations(root: Path) -> Iterator[str]:
-    table = re.findall(r"^\| `messaging/(\w+)` \|", (root / "docs/architecture.md").read_text(), re.MULTILINE)
+    table = re.findall(r"^\| `messaging/(\w+)` \|", (root / "docs/internals/architecture.md").read_text(), re.MULTILINE)
     order = [*table, "context.h"]  # from the top
     for file, own, other in includes(root, MESSAGING):
         if own not in order or other not in order[order.index(own) :]:
-            yield f"{file}: includes {other}, which docs/architecture.md does not list below {own}"
+            yield f"{file}: includes {other}, which docs/internals/architecture.md does not list below {own}"
 
 
 def cycles(root: Path, top: str) -> Iterator[str]:

@@ -25,9 +25,9 @@ usage: ./dev COMMAND [ARG...]
   sim [ARG...]     broker sets in a simulated, failing world: --seeds N [--seed S] [--fresh N] [--logs];
                    --features ...: random combinations of all features, through the real front ends;
                    --mistakes [--only REGEX]: whether it finds mistakes that are planted
-  bench [ARG...]   measure beside Apache RocketMQ and write docs/benchmarks.md; --quick: only show that it works;
-                   --only PART: one of the parts in docs/testing.md, such as application; --baseline NAME=FOLDER: also measure the programs of another commit
-  bench sets [...] the same for broker sets of three, beside DLedger: docs/benchmarks-sets.md; --quick
+  bench [ARG...]   measure beside Apache RocketMQ and write docs/reference/benchmarks.md; --quick: only show that it works;
+                   --only PART: one of the parts in docs/internals/testing.md, such as application; --baseline NAME=FOLDER: also measure the programs of another commit
+  bench sets [...] the same for broker sets of three, beside DLedger: docs/reference/benchmarks-sets.md; --quick
   profile          record the profile with which images and packages are optimised -> cmake/profiles
   image [TAG]      container images gantry/gantry, broker, namesrv, sidecar, operator, cli, cluster-operator (TAG: dev) with Docker;
                    --built [TAG] takes the programs of build/release, for tests; --reproduce [TAG] builds twice

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# ./dev release TAG: everything that belongs to a release, in build/dist. It publishes nothing: see docs/releasing.md.
+# ./dev release TAG: everything that belongs to a release, in build/dist. It publishes nothing: see docs/internals/releasing.md.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$here/../.."

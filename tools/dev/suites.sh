@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2034
 # The suites of ./dev test. Suite NAME is the function suite_NAME. It prints a line per test and one or more lines
-# "N passed, N failed". docs/testing.md describes each of them.
+# "N passed, N failed". docs/internals/testing.md describes each of them.
 
 # The cheapest first. These use only build/release, and run the same tests every time.
 quick_suites=(dev compat corpora unit sim java processes)

@@ -5,10 +5,10 @@
 //
 // The leader's REGISTER_BROKER request carries all topics, because a NameServer with
 // deleteTopicWithBrokerRegistration deletes any topic that is omitted. A large topic table is sent
-// in several kRegisterPart requests instead (docs/adr/0032-registration-in-parts.md). With
-// enableSingleTopicRegister, a changed topic is sent alone in REGISTER_TOPIC_IN_NAMESRV; deleting a
-// topic still needs a full registration. While one registration is in flight, further changes wait
-// for its response and are then sent together.
+// in several kRegisterPart requests instead (docs/internals/adr/0032-registration-in-parts.md).
+// With enableSingleTopicRegister, a changed topic is sent alone in REGISTER_TOPIC_IN_NAMESRV;
+// deleting a topic still needs a full registration. While one registration is in flight, further
+// changes wait for its response and are then sent together.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Forwards each gRPC call to the leader of its broker set, inside a remoting request. A client can
-// thus talk to any broker (docs/adr/0026-grpc.md). A call waits while its broker set has no leader.
-// Log shard only.
+// thus talk to any broker (docs/internals/adr/0026-grpc.md). A call waits while its broker set has
+// no leader. Log shard only.
 #pragma once
 
 #include <map>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The table that maps request codes to handlers. Each file of handlers defines its own rows, and a
-// test compares docs/protocol/request-codes.md with them. Log shard only.
+// test compares docs/reference/protocol/request-codes.md with them. Log shard only.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rows of the message history, as one message of the history topic stores them
-// (docs/formats/history.md). Pure functions.
+// (docs/internals/formats/history.md). Pure functions.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumer lag: the messages that a group still has to consume (docs/operations/lag.md). Metrics,
+// Consumer lag: the messages that a group still has to consume (docs/reference/lag.md). Metrics,
 // tools and autoscaling all get it from here. Log shard only.
 #pragma once
 

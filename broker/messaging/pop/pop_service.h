@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// POP: consumers lease messages from any queue, and acknowledge each one (docs/adr/0019-pop.md).
-// Every operation is written to the log, and answered once it is committed. Independent of the wire
-// protocol. Leader only, log shard only.
+// POP: consumers lease messages from any queue, and acknowledge each one
+// (docs/internals/adr/0019-pop.md). Every operation is written to the log, and answered once it is
+// committed. Independent of the wire protocol. Leader only, log shard only.
 #pragma once
 
 #include <expected>

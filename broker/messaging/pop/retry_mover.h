@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Push consumers pull their retries from %RETRY%group. POP and gRPC consumers get theirs from
 // %RETRY%group_topic. When a group changes its way of consuming, this service moves the pending
-// retries to the topic that the group reads now (docs/adr/0055-retries-follow-their-group.md).
-// Leader only, log shard only.
+// retries to the topic that the group reads now
+// (docs/internals/adr/0055-retries-follow-their-group.md). Leader only, log shard only.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A consumer's place in a queue: what its requests have in common, and the one that is in progress
-// (docs/adr/0060-a-consumer-has-a-place.md). A place outlives its requests, so the next one finds
-// its names resolved and its filter built. A request waits in its place, which never moves. Log
-// shard only.
+// (docs/internals/adr/0060-a-consumer-has-a-place.md). A place outlives its requests, so the next
+// one finds its names resolved and its filter built. A request waits in its place, which never
+// moves. Log shard only.
 #pragma once
 
 #include <boost/intrusive/list.hpp>

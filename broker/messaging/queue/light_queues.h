@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rules of light message queues (docs/adr/0038-light-message-queues.md). These queues use the
-// same LiteTable, consumer offset storage and LiteReader as lite topics. Log shard only.
+// The rules of light message queues (docs/internals/adr/0038-light-message-queues.md). These queues
+// use the same LiteTable, consumer offset storage and LiteReader as lite topics. Log shard only.
 #pragma once
 
 #include <expected>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resolves the name in a request to one of the kinds of queue (docs/operations/queues.md). Handlers
+// Resolves the name in a request to one of the kinds of queue (docs/reference/queues.md). Handlers
 // look up queues only here, so that none of them forgets a kind. Log shard only.
 #pragma once
 

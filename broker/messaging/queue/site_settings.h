@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The settings in which a standby must not fall short of its primary, and the retention that a site
-// inherits when it takes over (docs/adr/0056-lineage.md).
+// inherits when it takes over (docs/internals/adr/0056-lineage.md).
 #pragma once
 
 #include <string>

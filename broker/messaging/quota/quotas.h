@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Enforces the quotas of the broker set at this member (docs/adr/0044-quotas.md). Log shard only.
+// Enforces the quotas of the broker set at this member (docs/internals/adr/0044-quotas.md). Log
+// shard only.
 #pragma once
 
 #include <string_view>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Delivers timers: messages with their own delivery time (docs/adr/0017-timers.md). A timer waits
-// in the topic rmq_sys_wheel_timer. Delivery appends a copy to the real topic, with the log
-// position of the original. Timers fire in time order, so one watermark records which have fired.
-// Pending timers are relocated before their log file is deleted. Leader only, log shard only.
+// Delivers timers: messages with their own delivery time (docs/internals/adr/0017-timers.md). A
+// timer waits in the topic rmq_sys_wheel_timer. Delivery appends a copy to the real topic, with the
+// log position of the original. Timers fire in time order, so one watermark records which have
+// fired. Pending timers are relocated before their log file is deleted. Leader only, log shard
+// only.
 #pragma once
 
 #include <cstdint>

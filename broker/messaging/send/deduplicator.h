@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the stored message that a send repeats (docs/adr/0043-deduplication.md). Log shard only.
+// Finds the stored message that a send repeats (docs/internals/adr/0043-deduplication.md). Log
+// shard only.
 #pragma once
 
 #include <map>

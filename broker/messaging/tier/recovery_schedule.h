@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a recovery point to the bucket every tierRecoveryInterval, and deletes old ones
-// (docs/adr/0049-recovery-points-and-backups.md). Leader only, log shard only.
+// (docs/internals/adr/0049-recovery-points-and-backups.md). Leader only, log shard only.
 #pragma once
 
 #include "backup/point_writer.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the leader's jobs of tiered storage (docs/adr/0042-tiered-storage.md). Log shard only.
+// Runs the leader's jobs of tiered storage (docs/internals/adr/0042-tiered-storage.md). Log shard
+// only.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ends each transaction at most once, by writing a record (docs/adr/0010-transactions.md):
+// Ends each transaction at most once, by writing a record
+// (docs/internals/adr/0010-transactions.md):
 //  - A commit writes the final message.
 //  - A rollback writes an op record.
 //  - A discard writes a copy to TRANS_CHECK_MAX_TIME_TOPIC.

@@ -1,5 +1,5 @@
 {{/*
-Whether security is on, and whether it is enforced. The values may say `auto`: see docs/adr/0034-secure-by-default.md.
+Whether security is on, and whether it is enforced. The values may say `auto`: see docs/internals/adr/0034-secure-by-default.md.
 */}}
 
 {{/* Not empty: it is. */}}

@@ -1,5 +1,5 @@
 {{/*
-What keeps an upgrade reversible (docs/adr/0058-an-upgrade-can-be-undone.md). The limit of the feature level is a file that an
+What keeps an upgrade reversible (docs/internals/adr/0058-an-upgrade-can-be-undone.md). The limit of the feature level is a file that an
 environment variable names: older brokers would refuse a key or a flag, and a file can change without a restart.
 */}}
 

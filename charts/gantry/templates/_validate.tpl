@@ -1,6 +1,6 @@
 {{/* What a schema cannot say, or cannot say well. Every message names the value and what to do. _installed.tpl has what depends on the cluster. */}}
 
-{{/* Ends the rendering with a message and its number in docs/operations/errors.md. */}}
+{{/* Ends the rendering with a message and its number in docs/reference/errors.md. */}}
 {{- define "gantry.refuse" -}}
 {{- fail (print . " [GTY-501]") -}}
 {{- end -}}

@@ -32,7 +32,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "unexpected state.",
      "Read the API server's response in the message. If you manage Roles yourself, compare them "
      "with the chart's.",
-     "operations/sidecar.md#requirements"},
+     "reference/sidecar.md#requirements"},
     {Cause::kNoKeda, "KEDA is not installed",
      "Autoscaling uses a ScaledObject, and the cluster does not know that kind.",
      "Install KEDA. The operator detects it without a restart.",

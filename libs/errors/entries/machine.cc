@@ -9,15 +9,15 @@ namespace {
 constexpr auto kRows = std::to_array<Entry>({
     {Cause::kBadConfiguration, "The configuration is invalid",
      "A key has an invalid value, or refers to an unusable file.", "Correct the reported key.",
-     "operations/configuration.md"},
+     "reference/configuration.md"},
     {Cause::kProtectedKey, "The key cannot be changed at run time",
      "The key is in `configBlackList`, or only the configuration file can set it.",
-     "Edit the configuration file and restart the server.", "operations/configuration.md"},
+     "Edit the configuration file and restart the server.", "reference/configuration.md"},
     {Cause::kInUse, "The port or directory is in use",
      "Another process listens on the port or has locked the store.",
      "Stop that process, or choose another port or directory. An independent broker also needs its "
      "own `brokerName`.",
-     "operations/ports.md"},
+     "reference/ports.md"},
     {Cause::kDiskFull, "The disk is full",
      "The volume is out of space, or its usage exceeds `diskSpaceWarningLevelRatio`.",
      "Expand the volume, or lower `fileReservedTime`, which deletes older messages even if they "

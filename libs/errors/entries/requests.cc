@@ -14,21 +14,21 @@ constexpr auto kRows = std::to_array<Entry>({
      "Gantry does not implement the request, or it was sent to the wrong port.",
      "Check whether the address should be a broker's or a NameServer's, and look up the request "
      "code.",
-     "protocol/request-codes.md"},
+     "reference/protocol/request-codes.md"},
     {Cause::kRequestTooLarge, "The request exceeds a per-request limit",
      "Work per request is limited so that one client cannot delay the others.",
-     "Split the request. The message gives the limit.", "operations/limits.md#work-per-request"},
+     "Split the request. The message gives the limit.", "reference/limits.md#work-per-request"},
     {Cause::kBusy, "The server is busy",
      "Pending work exceeds the server's memory budget. A disk or member may be slow, or clients "
      "are sending too fast.",
      "Back off and retry. If the error persists, run `gantry doctor`, and give the broker more "
      "memory or a faster disk.",
-     "operations/limits.md"},
+     "reference/limits.md"},
     {Cause::kSwitchedOff, "The feature is disabled",
      "One of these keys forbids the request: `rejectTransactionMessage`, `timerWheelEnable`, "
      "`recallMessageEnable`, `litePullMessageEnable`, `messageIndexEnable`, `enableAllTopicList` "
      "or `enableTopicList`.",
-     "Change the relevant key on every server.", "operations/configuration.md"},
+     "Change the relevant key on every server.", "reference/configuration.md"},
     {Cause::kNotAuthenticated, "Authentication failed",
      "The request is unsigned, the password is wrong, or the user is unknown or disabled. An "
      "address that sends many bad signatures is locked out for up to a minute.",
@@ -65,7 +65,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "Look for a client that keeps generating names, and delete only entries that nothing uses: a "
      "topic's messages and a group's offsets are deleted with it. Otherwise raise the memory limit "
      "or add a broker set.",
-     "operations/limits.md#table-limits"},
+     "reference/limits.md#table-limits"},
     {Cause::kQuotaExceeded, "A quota is exceeded",
      "The user, topic or group has reached the limit that the message names, and delaying its "
      "requests has not helped. Nothing was stored.",

@@ -63,7 +63,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "Producers begin transactions, but neither end them nor respond to transaction checks.",
      "Keep a producer of each group online, and have it respond to checks with a commit or "
      "rollback.",
-     "operations/limits.md#table-limits"},
+     "reference/limits.md#table-limits"},
     {Cause::kTooManyLiteTopics, "There are too many lite topics or subscriptions",
      "The broker's memory limits lite topics, and `maxLiteSubscriptionCount` limits subscriptions.",
      "Expire lite topics with the attribute lite.topic.expiration, unsubscribe from unused ones, "

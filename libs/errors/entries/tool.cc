@@ -9,7 +9,7 @@ namespace {
 constexpr auto kRows = std::to_array<Entry>({
     {Cause::kBadUsage, "The command line is not valid",
      "An option is unknown, missing or has an invalid value.",
-     "Run the command with --help, which also shows examples.", "operations/cli.md"},
+     "Run the command with --help, which also shows examples.", "reference/cli.md"},
     {Cause::kNotConfirmed, "The command was not confirmed",
      "The command makes an irreversible change, so it requires confirmation.",
      "Confirm at the prompt, or add the option given in the message."},
@@ -17,7 +17,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "Some requests of a benchmark or mirror failed, or a step of a migration is not complete.",
      "Fix the first error in the output, and rerun the command."},
     {Cause::kNeedsAttention, "The cluster needs attention", "`gantry doctor` found a problem.",
-     "Follow the advice below each finding.", "operations/doctor.md"},
+     "Follow the advice below each finding.", "reference/doctor.md"},
     {Cause::kNotResent, "The dead letter cannot be resent",
      "The message does not record its original topic, its body cannot be decompressed, or its "
      "group would not receive it.",
@@ -40,7 +40,7 @@ constexpr auto kRows = std::to_array<Entry>({
     {Cause::kBadProfile, "The profile cannot be used",
      "The profile does not exist, or its file is malformed or readable by other users.",
      "List the profiles with `gantry profile list`, or correct the file that the message names.",
-     "operations/cli.md#profiles"},
+     "reference/cli.md#profiles"},
 });
 
 }  // namespace

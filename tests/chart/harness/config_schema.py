@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The definitions of values.schema.json: keys that the programs' configuration files may have, so that helm refuses others.
 
-Options come from docs/operations/configuration.md, which a unit test keeps equal to the programs; keys of RocketMQ that
+Options come from docs/reference/configuration.md, which a unit test keeps equal to the programs; keys of RocketMQ that
 a program takes without a meaning, from libs/config.
 """
 import json
@@ -10,7 +10,7 @@ import re
 from harness import helm
 
 SCHEMA = helm.CHART / "values.schema.json"
-PAGE = helm.ROOT / "docs" / "operations" / "configuration.md"
+PAGE = helm.ROOT / "docs" / "reference" / "configuration.md"
 CONFIG = helm.ROOT / "libs" / "config"
 PROGRAMS = ("broker", "namesrv", "sidecar", "operator")
 BEGIN = ' "$comment": "The definitions are written by tests/chart/run --write-schema.",\n "definitions": {'

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Metrics that the programs expose: those of docs/operations/metrics.md, which unit tests keep equal to the programs."""
+"""Metrics that the programs expose: those of docs/reference/metrics.md, which unit tests keep equal to the programs."""
 import re
 
 from harness import helm
 from suite import expect
 
-PAGE = helm.ROOT / "docs" / "operations" / "metrics.md"
+PAGE = helm.ROOT / "docs" / "reference" / "metrics.md"
 NAME = r"(?:rocketmq|gantry|process)_\w+"
 
 

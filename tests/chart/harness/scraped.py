@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The series that Prometheus scrapes from a healthy release under constant load, one sample a minute.
 
-Names, types and labels come from the tables of docs/operations/metrics.md, so a new metric is included by itself. Its
+Names, types and labels come from the tables of docs/reference/metrics.md, so a new metric is included by itself. Its
 value is 5, or 5 per second, unless this file says otherwise.
 """
 

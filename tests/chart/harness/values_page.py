@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""docs/operations/kubernetes-values.md, made from values.yaml and values.schema.json."""
+"""docs/reference/kubernetes-values.md, made from values.yaml and values.schema.json."""
 import json
 
 import yaml
 
 from harness import helm
 
-PAGE = helm.ROOT / "docs" / "operations" / "kubernetes-values.md"
+PAGE = helm.ROOT / "docs" / "reference" / "kubernetes-values.md"
 HEAD = """# Helm chart values
 
-Helm rejects values that are not listed here. [Gantry on Kubernetes](kubernetes.md) explains how to use them.
+Helm rejects values that are not listed here. [Gantry on Kubernetes](../operations/kubernetes.md) explains how to use them.
 `tests/chart/run --write-page` generates this page from `charts/gantry/values.yaml` and `values.schema.json`.
 
 | value | default | meaning |

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every value with its default. What each means stands in values.schema.json and, as a table, in
-# docs/operations/kubernetes-values.md.
+# docs/reference/kubernetes-values.md.
 nameOverride: ""
 fullnameOverride: ""
 clusterDomain: cluster.local

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Frames between members of a broker set (docs/protocol/peer.md), for whoever is none."""
+"""Frames between members of a broker set (docs/internals/protocol/peer.md), for whoever is none."""
 import socket
 import struct
 

@@ -277,7 +277,7 @@ def assert_complete(target):
     """Compares the rows with what the programs serve. A unit test keeps request-codes.md equal to their tables."""
     def codes(process):
         return set(
-            map(int, found_in(rf"^\| (\d+) \| \w+ \| {process}[^|]*\| (?:supported|partly) ", "docs/protocol/request-codes.md"))
+            map(int, found_in(rf"^\| (\d+) \| \w+ \| {process}[^|]*\| (?:supported|partly) ", "docs/reference/protocol/request-codes.md"))
         )
 
     servers = ("broker/**/*.cc", "namesrv/**/*.cc", "libs/http/*.cc")

@@ -38,7 +38,7 @@ HEAVY = (
     "diagnosis-clients.*", "diagnosis-scale.*",
     "mqadmin.agrees-with-apache", "migrate.*", "packaging.*", "repair.*", "topics.a-deleted-route-does-not-come-back",
 )
-# The tests of the rules in docs/architecture.md are quick, whatever else matches them.
+# The tests of the rules in docs/internals/architecture.md are quick, whatever else matches them.
 REQUIRED = ("apache-store.there-and-back-and-there", "standby.a-switch-keeps-everything", "standby.promotion-fences-*")
 # These assert an upper bound on wall time, and run alone.
 TIMED = (

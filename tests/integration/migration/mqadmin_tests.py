@@ -14,7 +14,7 @@ from harness.tool import gantry
 from harness.wait import until
 from wire.framework import heartbeat_body
 
-PAGE = Path(__file__).resolve().parents[3] / "docs/protocol/mqadmin.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs/reference/protocol/mqadmin.md"
 
 
 def mqadmin(words, status=0):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs every cell of the table in docs/operations/queues.md. A check is a generator: all cells of an operation run up to
+"""Runs every cell of the table in docs/reference/queues.md. A check is a generator: all cells of an operation run up to
 their `yield`, then the operation's shared step runs, and then the rest of each cell."""
 
 import json
@@ -22,7 +22,7 @@ from wire import remoting
 from wire.framework import heartbeat_body
 
 ROOT = Path(__file__).resolve().parents[3]
-_TEXT = (ROOT / "docs/operations/queues.md").read_text().partition("## Operations")[2]
+_TEXT = (ROOT / "docs/reference/queues.md").read_text().partition("## Operations")[2]
 HEAD, *ROWS = ([cell.strip(" `") for cell in line.split("|")[1:-1]] for line in _TEXT.splitlines() if line.startswith("| "))
 ABC = ["a", "b", "c"]
 

@@ -16,7 +16,7 @@ from wire import framework
 from wire.framework import check, equal, test
 
 REFERENCE = Path(__file__).with_name("reference.json")
-PROTOCOL_PAGES = Path(__file__).resolve().parents[3] / "docs" / "protocol"
+PROTOCOL_PAGES = Path(__file__).resolve().parents[3] / "docs" / "reference" / "protocol"
 RECORDS = os.environ.get("GANTRY_RECORD") == "1"
 SCENARIOS = [*remoting_cases.SCENARIOS, *namesrv_cases.SCENARIOS, *grpc_cases.SCENARIOS]
 # Apache RocketMQ accepts any request with these codes.

@@ -72,7 +72,7 @@ def pull_no_subscription(context):
 
 @test("pull.newer-than-the-heartbeat")
 def pull_newer(context):
-    """Differs on purpose (docs/adr/0007): RocketMQ refuses until the next heartbeat, Gantry lets the client pick its messages."""
+    """Differs on purpose (docs/internals/adr/0007): RocketMQ refuses until the next heartbeat, Gantry lets the client pick its messages."""
     topic, group = context.topic(), unique("newer")
     with context.to_broker() as broker:
         broker.call(34, body=heartbeat_body("wire@1", group, [topic]))

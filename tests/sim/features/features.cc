@@ -38,7 +38,7 @@ Features draw_features(std::uint64_t seed, bool has_sets) {
 }
 
 Features consistent(Features features) {
-  // docs/simulation.md has the reasons.
+  // docs/internals/simulation.md has the reasons.
   for (const Feature of_one_set :
        {kLightQueues, kTopicChanges, kTopicDeletions, kGroupDeletions, kRestore, kRecovery,
         kHistory, kStandby, kBackupJobs, kOldCopies})

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs seeds of the feature simulator (docs/simulation.md).
+// Runs seeds of the feature simulator (docs/internals/simulation.md).
 #include <fmt/core.h>
 #include <sys/random.h>
 

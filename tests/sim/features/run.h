@@ -44,7 +44,7 @@ void note_event(const std::string& text);
 // A line for --logs.
 void trace(const std::function<std::string()>& text);
 std::string timestamp();
-// `promise` is a check of docs/guarantees.md. `history` has lines with a timestamp().
+// `promise` is a check of docs/start/guarantees.md. `history` has lines with a timestamp().
 [[noreturn]] void violate(std::string_view promise, const std::string& what,
                           std::vector<std::string> history = {});
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The one scenario that all seeds run (docs/simulation.md).
+// The one scenario that all seeds run (docs/internals/simulation.md).
 #include <fmt/core.h>
 
 #include "base/rare_branch.h"

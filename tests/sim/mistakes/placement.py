@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Mistakes in joining and leaving. The feature simulator must find them with several sets (docs/simulation.md)."""
+"""Mistakes in joining and leaving. The feature simulator must find them with several sets (docs/internals/simulation.md)."""
 
 from functools import partial
 

@@ -6,7 +6,7 @@ gantry_test(NAME broker_parts_test LABEL unit SRCS assignment_test.cc backlog_te
 gantry_test(NAME request_codes_test LABEL unit SRCS request_codes_test.cc
             DEPS broker_app namesrv_app config)
 target_compile_definitions(request_codes_test PRIVATE
-  GANTRY_REQUEST_CODES_PAGE="${PROJECT_SOURCE_DIR}/docs/protocol/request-codes.md")
+  GANTRY_REQUEST_CODES_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/protocol/request-codes.md")
 
 gantry_test(NAME broker_rig_test LABEL unit
   SRCS access_test.cc bounded_requests_test.cc broker_rig.cc config_change_test.cc exporter_metrics_test.cc

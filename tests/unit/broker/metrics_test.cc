@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What /metrics of a broker says: RocketMQ's names, types and labels, the families that
-// docs/operations/metrics.md lists, and lag from committed offsets.
+// docs/reference/metrics.md lists, and lag from committed offsets.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -159,7 +159,7 @@ TEST_F(MetricsTest, ThePageListsWhatIsExposed) {
   use_everything();
   std::map<std::string, std::string> exposed;
   for (const auto& [name, family] : families(rig.http_get("/metrics"))) exposed[name] = family.type;
-  auto expected = documented(GANTRY_SOURCE_DIR "/docs/operations/metrics.md", "Broker");
+  auto expected = documented(GANTRY_SOURCE_DIR "/docs/reference/metrics.md", "Broker");
   // Of other members: tests/integration asks a set of three.
   EXPECT_EQ(expected.erase("gantry_raft_match_position"), 1U);
   EXPECT_EQ(expected.erase("gantry_raft_lag_bytes"), 1U);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps docs/protocol/request-codes.md equal to the program: every code of the protocol's table has
-// its row, and a row says "supported" or "partly" exactly for what a running broker or the
-// NameServer dispatches.
+// Keeps docs/reference/protocol/request-codes.md equal to the program: every code of the protocol's
+// table has its row, and a row says "supported" or "partly" exactly for what a running broker or
+// the NameServer dispatches.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps docs/operations/configuration.md equal to the tables of options. To write the tables anew:
+// Keeps docs/reference/configuration.md equal to the tables of options. To write the tables anew:
 //   GANTRY_UPDATE_DOCS=1 config_test --gtest_filter='ConfigurationPage.*'
 #include <gtest/gtest.h>
 
@@ -13,7 +13,7 @@
 namespace gantry::config {
 namespace {
 
-const std::string kPage = GANTRY_SOURCE_DIR "/docs/operations/configuration.md";
+const std::string kPage = GANTRY_SOURCE_DIR "/docs/reference/configuration.md";
 
 std::string read_page() {
   std::ifstream file(kPage);

@@ -86,7 +86,7 @@ TEST_F(OperatorTest, ExposesWhatIsDocumented) {
       {.host_port = "127.0.0.1:" + std::to_string(app->http_port()), .path = "/metrics"});
   ASSERT_TRUE(page) << page.error().message;
   auto expected =
-      gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/operations/metrics.md", "Operator");
+      gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/reference/metrics.md", "Operator");
   // No group scales. The integration tests autoscaling.* check these.
   std::erase_if(expected, [](const auto& entry) {
     return entry.first.starts_with("gantry_operator_group_");

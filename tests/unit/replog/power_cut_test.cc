@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a start makes of a log whose machine lost its power: rules 1 and 2 of docs/architecture.md.
-// Each seed is one store through several power cuts, each at some operation of the disk.
+// What a start makes of a log whose machine lost its power: rules 1 and 2 of
+// docs/internals/architecture.md. Each seed is one store through several power cuts, each at some
+// operation of the disk.
 #include <gtest/gtest.h>
 
 #include <atomic>

@@ -166,11 +166,11 @@ TEST_F(SidecarTest, SaysWhatItDoes) {
   EXPECT_THAT(page,
               HasSubstr(R"(changes_total{action="set",node_id="b-0",node_type="sidecar"} 1)"));
   EXPECT_THAT(page, Not(HasSubstr("first-token")));
-  // docs/operations/metrics.md lists what there is.
+  // docs/reference/metrics.md lists what there is.
   std::map<std::string, std::string> exposed;
   for (const auto& [name, family] : gantry::testing::families(page)) exposed[name] = family.type;
-  EXPECT_EQ(exposed, gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/operations/metrics.md",
-                                                 "Sidecar"));
+  EXPECT_EQ(exposed,
+            gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/reference/metrics.md", "Sidecar"));
 }
 
 TEST_F(SidecarTest, StopsAtOnceAndLeavesTheLabelOfAPodThatStays) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Log, queues and state of a broker together over a disk that loses power or refuses: rules 2, 3
-// and 4 of docs/architecture.md.
+// and 4 of docs/internals/architecture.md.
 #include <atomic>
 #include <random>
 #include <semaphore>

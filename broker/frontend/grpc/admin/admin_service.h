@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves apache.rocketmq.v2.Admin (docs/protocol/grpc-admin.md). Calls are validated on the log
-// shard. Cluster-wide calls then run on a worker thread, one at a time.
+// Serves apache.rocketmq.v2.Admin (docs/reference/protocol/grpc-admin.md). Calls are validated on
+// the log shard. Cluster-wide calls then run on a worker thread, one at a time.
 #pragma once
 
 #include <deque>

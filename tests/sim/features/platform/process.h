@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Simulated processes in virtual time. In this program, a runtime::Shard is such a process, and its
-// name is the IP address of its machine (docs/adr/0051-feature-simulation.md).
+// name is the IP address of its machine (docs/internals/adr/0051-feature-simulation.md).
 #pragma once
 
 #include <string>

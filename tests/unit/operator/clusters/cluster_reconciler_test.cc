@@ -258,7 +258,7 @@ TEST_F(ClusterReconcilerTest, TheWholeOperatorIgnoresReportsAndExposesWhatIsDocu
   std::map<std::string, std::string> exposed;
   for (const auto& [name, family] : gantry::testing::families(page->body))
     exposed[name] = family.type;
-  EXPECT_EQ(exposed, gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/operations/metrics.md",
+  EXPECT_EQ(exposed, gantry::testing::documented(GANTRY_SOURCE_DIR "/docs/reference/metrics.md",
                                                  "Cluster operator"));
   objects.put("gantryclusters", {{"metadata", {{"name", "mq"}}}});
   EXPECT_TRUE(objects.wait_for("rolebindings", "p-installer-mq", [](const Json& binding) {

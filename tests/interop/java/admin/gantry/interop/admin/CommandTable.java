@@ -36,7 +36,7 @@ final class CommandTable {
         works("statsAll", "consumers", 206, 208, 300, 315, 351),
         works("updateStaticTopic", "static-topics", 106, 351, 513),
         differs("remappingStaticTopic", "static-topics",
-            "[cannot move a queue](../adr/0021-static-topics-have-a-fixed-mapping.md)", 106, 351, 513),
+            "[cannot move a queue](../../internals/adr/0021-static-topics-have-a-fixed-mapping.md)", 106, 351, 513),
         // Groups and their offsets, producers.
         works("updateSubGroup", "groups", 200),
         works("updateSubGroupList", "lists-from-files", 225),

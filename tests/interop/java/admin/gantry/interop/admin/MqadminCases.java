@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * The tests of mqadmin. Each shows the commands that have its name in CommandTable; together they
- * show all that mqadmin has, and docs/protocol/mqadmin.md is the table.
+ * show all that mqadmin has, and docs/reference/protocol/mqadmin.md is the table.
  */
 final class MqadminCases {
     interface Body {
@@ -92,7 +92,7 @@ final class MqadminCases {
 
     /** With GANTRY_UPDATE_DOCS the table of the page is written, not compared. */
     private static void page(Case c) throws Exception {
-        Path file = Path.of(c.env.options.get("docs"), "protocol", "mqadmin.md");
+        Path file = Path.of(c.env.options.get("docs"), "reference", "protocol", "mqadmin.md");
         String page = Files.readString(file);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
