@@ -148,7 +148,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   ConfigFile config_file_{*environment_.files, shard_, environment_.inputs};
   Buckets buckets_{config_, *environment_.clock, *environment_.files, shard_, *storage_};
   BrokerContext context_{{config_, *environment_.clock, *environment_.files, shard_, *storage_,
-                          buckets_.history, lifecycle_, stats_, store_host_.value(),
+                          buckets_.offloaded, lifecycle_, stats_, store_host_.value(),
                           refuses_messages_, is_name_taken_, &buffers_, socket_threads_.get()},
                          address_,
                          net::HostPort{config_.broker_ip1, dependencies_.http_port}.text(),

@@ -74,7 +74,7 @@ Result<std::string> LogLookup::record(LogPosition position) {
 }
 
 Result<std::string> LogLookup::offloaded_record(LogPosition position) {
-  const auto found = history_->record_at(position);
+  const auto found = offloaded_->record_at(position);
   if (found && found->block) return std::string(found->bytes());
   if (found)
     return make_error(ErrorCode::kNotFound, fmt::format("no record at position {}", position.v));
@@ -84,19 +84,19 @@ Result<std::string> LogLookup::offloaded_record(LogPosition position) {
 
 std::optional<tier::MessagePlace> LogLookup::find_offloaded(Question question,
                                                             const Search& search) {
-  if (use_ == HistoryUse::kNever) return std::nullopt;
-  if (const auto known = offloaded_.find(question); known != offloaded_.end()) return known->second;
-  const auto found = search(*history_);
+  if (use_ == BucketUse::kNever) return std::nullopt;
+  if (const auto known = places_.find(question); known != places_.end()) return known->second;
+  const auto found = search(*offloaded_);
   if (!found) need(found.error());
   // "Not found" is not cached, because more messages may be offloaded before the handler runs
   // again.
   if (!found || !*found) return std::nullopt;
-  return offloaded_[std::move(question)] = **found;
+  return places_[std::move(question)] = **found;
 }
 
 bool LogLookup::need(const tier::Piece& piece) {
-  if (use_ == HistoryUse::kNever ||
-      (use_ == HistoryUse::kIfAvailable && !history_->cache().is_worth_waiting_for(piece))) {
+  if (use_ == BucketUse::kNever ||
+      (use_ == BucketUse::kIfAvailable && !offloaded_->cache().is_worth_waiting_for(piece))) {
     return false;
   }
   if (pieces_.size() < kRoundPiecesMax) pieces_.try_emplace(tier::key_of(piece), piece);
@@ -104,10 +104,10 @@ bool LogLookup::need(const tier::Piece& piece) {
 }
 
 void LogLookup::note_failure(const Error& error) {
-  if (use_ == HistoryUse::kRequired) {
+  if (use_ == BucketUse::kRequired) {
     failure_ = error;
   } else {
-    use_ = HistoryUse::kNever;
+    use_ = BucketUse::kNever;
   }
 }
 
@@ -142,7 +142,7 @@ void LogLookup::run(std::shared_ptr<Round> round) {
       lookup.note_failure(
           {ErrorCode::kBusy, numbered(Cause::kBusy, "too many offloaded messages are being read")});
     }
-    lookup.history_->cache().fetch(piece, [round](const Result<void>& fetched) {
+    lookup.offloaded_->cache().fetch(piece, [round](const Result<void>& fetched) {
       if (!fetched) round->lookup.note_failure(fetched.error());
       if (--round->waiting == 0) run(round);
     });

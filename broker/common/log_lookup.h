@@ -19,7 +19,7 @@
 #include "base/result.h"
 #include "base/types.h"
 #include "replog/log.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 
@@ -28,7 +28,7 @@ namespace gantry::broker {
 inline constexpr std::size_t kLookupBytesMax = 1U << 20;
 
 // Whether a lookup fetches messages that have been offloaded to the bucket.
-enum class HistoryUse : std::uint8_t {
+enum class BucketUse : std::uint8_t {
   kNever,
   kIfAvailable,  // after a bucket error, offloaded messages count as not found
   kRequired,     // the caller must check LogLookup::failure() for bucket errors
@@ -36,8 +36,8 @@ enum class HistoryUse : std::uint8_t {
 
 class LogLookup {
  public:
-  LogLookup(const replog::Log& log, tier::History* history, HistoryUse use)
-      : log_(log), history_(history), use_(use) {}
+  LogLookup(const replog::Log& log, tier::OffloadedMessages* offloaded, BucketUse use)
+      : log_(log), offloaded_(offloaded), use_(use) {}
 
   // Returns false if requested data was not in memory. The handler must then return without side
   // effects, because look_up() runs it again after fetching the data.
@@ -55,13 +55,14 @@ class LogLookup {
   void forbid_deferrals() { deferrals_left_ = 0; }
 
   // Schedules the download of `piece`. Returns false if this lookup does not use the bucket: its
-  // HistoryUse is kNever, or it is kIfAvailable and downloads are failing.
+  // BucketUse is kNever, or it is kIfAvailable and downloads are failing.
   bool need(const tier::Piece& piece);
   // find_offloaded() runs `search` on the bucket's messages; `question` is the cache key. Returns
   // nullopt if nothing matches, the data is not fetched yet, or this lookup does not use the
   // bucket.
   using Question = std::tuple<std::string, std::int32_t, std::string_view, std::int64_t>;
-  using Search = std::function<tier::Found<std::optional<tier::MessagePlace>>(tier::History&)>;
+  using Search =
+      std::function<tier::Found<std::optional<tier::MessagePlace>>(tier::OffloadedMessages&)>;
   std::optional<tier::MessagePlace> find_offloaded(Question question, const Search& search);
 
   // Returns the store time of the record at `position`, or nullopt if the record is absent,
@@ -88,18 +89,18 @@ class LogLookup {
   bool note(const replog::Log::Missing& missing);
 
   bool is_offloaded(LogPosition position) const {
-    return use_ != HistoryUse::kNever && position < log_.begin();
+    return use_ != BucketUse::kNever && position < log_.begin();
   }
   Result<std::string> offloaded_record(LogPosition position);
   void note_failure(const Error& error);
 
   const replog::Log& log_;
-  tier::History* history_;
-  HistoryUse use_;
+  tier::OffloadedMessages* offloaded_;
+  BucketUse use_;
   std::optional<Error> failure_;
   Wait deferral_;
   int deferrals_left_ = 20;
-  std::map<Question, tier::MessagePlace> offloaded_;
+  std::map<Question, tier::MessagePlace> places_;
   std::map<tier::PieceKey, tier::Piece> pieces_;  // what to fetch from the bucket next
   std::map<tier::PieceKey, int> pieces_fetched_;
   std::map<LogPosition, std::optional<std::int64_t>> times_;
@@ -120,7 +121,7 @@ inline bool is_transient_failure(const Result<std::string>& record) {
 void look_up(LogLookup lookup, std::move_only_function<void(LogLookup&)> pass);
 // This overload reads only the local CommitLog, never the bucket.
 inline void look_up(const replog::Log& log, std::move_only_function<void(LogLookup&)> pass) {
-  look_up(LogLookup(log, nullptr, HistoryUse::kNever), std::move(pass));
+  look_up(LogLookup(log, nullptr, BucketUse::kNever), std::move(pass));
 }
 
 }  // namespace gantry::broker

@@ -104,7 +104,7 @@ inline std::size_t trend_bytes(std::int64_t memory_bytes) {
 }
 
 // Limits the cache of blocks and index pages that were fetched from the bucket.
-inline std::size_t history_cache_bytes(std::int64_t memory_bytes) {
+inline std::size_t bucket_cache_bytes(std::int64_t memory_bytes) {
   return static_cast<std::size_t>(std::min<std::int64_t>(memory_bytes / 16, 1 << 30));
 }
 

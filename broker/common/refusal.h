@@ -32,7 +32,7 @@ inline Refusal refusal_of(const Error& error) {
 }
 
 // Reports a failed read of offloaded messages as SYSTEM_BUSY, so that clients try again.
-inline Refusal history_failure(const Error& error) {
+inline Refusal bucket_failure(const Error& error) {
   return {protocol::ResponseCode::kSystemBusy, cause_of(error), error.message};
 }
 

@@ -14,7 +14,7 @@
 #include "storage/store_view.h"
 
 namespace gantry::tier {
-class History;
+class OffloadedMessages;
 }
 
 namespace gantry::broker {
@@ -28,7 +28,7 @@ struct MessagingContext {
   io::FileSystem& files;
   runtime::Loop& loop;
   storage::StoreView& storage;
-  tier::History& history;  // reads offloaded messages
+  tier::OffloadedMessages& offloaded;  // reads offloaded messages
   Lifecycle& lifecycle;
   BrokerStats& stats;
   // The broker address that is written into records and message ids.

@@ -339,7 +339,7 @@ EncodedCommand set_topic_starts_command(const CommandStamp& stamp, const TopicSt
     out.set_topic(topic);
     to_proto(start, out);
   }
-  return seal(command, stamp, kHistoryLevel);
+  return seal(command, stamp, kTieringLevel);
 }
 
 EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& change) {
@@ -350,7 +350,7 @@ EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& 
   body.set_position(change.position.v);
   if (change.segment) to_proto(*change.segment, *body.mutable_segment());
   body.set_passed_ms(change.passed_ms);
-  if (!change.settings) return seal(command, stamp, kHistoryLevel);
+  if (!change.settings) return seal(command, stamp, kTieringLevel);
   for (const std::int64_t number : change.settings->numbers()) body.add_settings(number);
   return seal(command, stamp, kTierSettingsLevel);
 }

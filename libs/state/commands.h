@@ -71,7 +71,7 @@ inline constexpr std::int32_t kStaticTopicsLevel = 12;
 // From here on all members read gRPC receipt handles that have an expiry time.
 inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
 // From here on topics have a start (TopicStart), and there is tiered storage (TierTable).
-inline constexpr std::int32_t kHistoryLevel = 13;
+inline constexpr std::int32_t kTieringLevel = 13;
 // From here on every member has a deduplication window.
 inline constexpr std::int32_t kDedupLevel = 14;
 // From here on there are quotas (QuotaTable).

@@ -15,16 +15,16 @@ std::int64_t light_queue_key(std::string_view queue, QueueOffset offset) {
   return index::key_hash(queue, std::to_string(offset.v / 64));
 }
 
-Found<std::optional<state::LiteTopic::Place>> find_light_message(History& history,
+Found<std::optional<state::LiteTopic::Place>> find_light_message(OffloadedMessages& offloaded,
                                                                  std::string_view queue,
                                                                  QueueOffset offset,
                                                                  LogPosition from,
                                                                  LogPosition& below) {
   const std::int64_t key = light_queue_key(queue, offset);
   for (const state::Segment& segment :
-       history.state().tier().segments_from(from) | std::views::reverse) {
+       offloaded.state().tier().segments_from(from) | std::views::reverse) {
     while (below > std::max(from, segment.from)) {
-      const auto record = GANTRY_TRY(history.last_with_key(segment, key, from, below));
+      const auto record = GANTRY_TRY(offloaded.last_with_key(segment, key, from, below));
       below = record.block ? record.entry().place.position : segment.from;
       if (!record.block) break;
       const auto entry =

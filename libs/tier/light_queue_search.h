@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::tier {
 
@@ -15,7 +15,7 @@ std::int64_t light_queue_key(std::string_view queue, QueueOffset offset);
 
 // The newest message in [from, below) that has the key of `offset`. It lowers `below` past what it
 // has searched, so that a repeated call gets further although the cache has evicted those pages.
-Found<std::optional<state::LiteTopic::Place>> find_light_message(History& history,
+Found<std::optional<state::LiteTopic::Place>> find_light_message(OffloadedMessages& offloaded,
                                                                  std::string_view queue,
                                                                  QueueOffset offset,
                                                                  LogPosition from,

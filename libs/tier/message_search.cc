@@ -16,8 +16,8 @@ bool MessageSearch::is_wanted(const MessagePlace& message, LogPosition retained_
          message.store_ms >= query_.begin_ms && message.store_ms <= query_.end_ms;
 }
 
-Found<void> MessageSearch::advance(History& history) {
-  const state::StateMachine& state = history.state();
+Found<void> MessageSearch::advance(OffloadedMessages& offloaded) {
+  const state::StateMachine& state = offloaded.state();
   if (state.topics().find(query_.topic) == nullptr) return {};
   for (const state::Segment& segment :
        state.tier().segments_from(state.topics().retained_from(query_.topic)) |
@@ -29,7 +29,8 @@ Found<void> MessageSearch::advance(History& history) {
     if (positions_.size() >= query_.max) break;
     is_cut_short_ = is_cut_short_ || segments_ == kSegmentsMax;
     if (is_cut_short_) break;
-    auto searched = query_.is_tag ? search_tags(history, segment) : search_keys(history, segment);
+    auto searched =
+        query_.is_tag ? search_tags(offloaded, segment) : search_keys(offloaded, segment);
     if (!searched) return searched;
     ++segments_;
     query_.below = segment.from;
@@ -37,12 +38,13 @@ Found<void> MessageSearch::advance(History& history) {
   return {};
 }
 
-Found<void> MessageSearch::search_keys(History& history, const state::Segment& segment) {
+Found<void> MessageSearch::search_keys(OffloadedMessages& offloaded,
+                                       const state::Segment& segment) {
   const std::int64_t hash = index::key_hash(query_.topic, query_.word);
-  const LogPosition retained_from = history.state().topics().retained_from(query_.topic);
+  const LogPosition retained_from = offloaded.state().topics().retained_from(query_.topic);
   while (positions_.size() < query_.max) {
     const auto record =
-        GANTRY_TRY(history.last_with_key(segment, hash, retained_from, query_.below));
+        GANTRY_TRY(offloaded.last_with_key(segment, hash, retained_from, query_.below));
     if (!record.block) break;
     const MessagePlace& place = record.entry().place;
     if (is_wanted(place, retained_from) &&
@@ -54,12 +56,13 @@ Found<void> MessageSearch::search_keys(History& history, const state::Segment& s
   return {};
 }
 
-Found<void> MessageSearch::search_tags(History& history, const state::Segment& segment) {
-  const auto queues = GANTRY_TRY(history.queues_of(segment, query_.topic));
-  const LogPosition retained_from = history.state().topics().retained_from(query_.topic);
+Found<void> MessageSearch::search_tags(OffloadedMessages& offloaded,
+                                       const state::Segment& segment) {
+  const auto queues = GANTRY_TRY(offloaded.queues_of(segment, query_.topic));
+  const LogPosition retained_from = offloaded.state().topics().retained_from(query_.topic);
   const std::int64_t bit = tag_bit(protocol::tags_code(query_.word));
   std::vector<const Block*> blocks;
-  for (const History::QueuePointer& queue : queues) {
+  for (const OffloadedMessages::QueuePointer& queue : queues) {
     for (const Block& block : queue->blocks) {
       if ((block.tag_bits & bit) != 0 && block.last.position < blocks_below_ &&
           block.first.position < query_.below && block.last.position >= retained_from &&
@@ -74,7 +77,7 @@ Found<void> MessageSearch::search_tags(History& history, const state::Segment& s
     if (candidates_.size() == wanted && block->last.position < candidates_.back()) break;
     is_cut_short_ = blocks_ == kBlocksMax;
     if (is_cut_short_) break;
-    const auto records = GANTRY_TRY(history.get<Records>(block_piece(segment, *block)));
+    const auto records = GANTRY_TRY(offloaded.get<Records>(block_piece(segment, *block)));
     for (const Records::Entry& entry : records->entries) {
       const auto record = protocol::decode_record(records->record(entry));
       if (is_wanted(entry.place, retained_from) &&

@@ -3,7 +3,7 @@
 // progress while pieces are fetched. Log shard only.
 #pragma once
 
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::tier {
 
@@ -23,7 +23,7 @@ class MessageSearch {
   explicit MessageSearch(MessageQuery query) : query_(std::move(query)) {}
 
   // Call it again after each fetch, until it succeeds.
-  Found<void> advance(History& history);
+  Found<void> advance(OffloadedMessages& offloaded);
 
   // The newest first. A key may only have the same hash, as in the local index.
   const std::vector<LogPosition>& positions() const { return positions_; }
@@ -31,8 +31,8 @@ class MessageSearch {
   bool is_cut_short() const { return is_cut_short_; }
 
  private:
-  Found<void> search_keys(History& history, const state::Segment& segment);
-  Found<void> search_tags(History& history, const state::Segment& segment);
+  Found<void> search_keys(OffloadedMessages& offloaded, const state::Segment& segment);
+  Found<void> search_tags(OffloadedMessages& offloaded, const state::Segment& segment);
   bool is_wanted(const MessagePlace& message, LogPosition retained_from) const;
 
   MessageQuery query_;  // `below` moves down with the search

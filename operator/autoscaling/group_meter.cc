@@ -90,7 +90,7 @@ void GroupMeter::add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& 
     sum.finished += interval.finished;
     consumer_seconds += static_cast<double>(interval.consumers * interval.length_us) / kSecondUs;
   }
-  group.has_history = group.has_history && sum.length_us >= kWindowUs / 2;
+  group.has_enough_samples = group.has_enough_samples && sum.length_us >= kWindowUs / 2;
   // A burst in the first few seconds of samples is no lasting rate.
   const double seconds = static_cast<double>(std::max(sum.length_us, kWindowUs / 2)) / kSecondUs;
   if (group.arrivals) *group.arrivals += static_cast<double>(sum.arrivals) / seconds;
@@ -100,7 +100,7 @@ void GroupMeter::add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& 
 
 Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std::int64_t now_us) {
   GroupFigures group{.arrivals = 0,
-                     .has_history = now_us - first_us_.value_or(now_us) >= kWindowUs};
+                     .has_enough_samples = now_us - first_us_.value_or(now_us) >= kWindowUs};
   std::vector<std::int64_t> queues;  // by topic
   std::vector<std::string> missing;
   bool is_counted = false, is_shared = false, is_exclusive = false;
@@ -137,7 +137,7 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
   group.missing = fmt::format("{}", fmt::join(missing, "; "));
   if (!is_counted && !missing.empty()) return make_error(ErrorCode::kUnavailable, group.missing);
   // A consumer that is not a replica would otherwise raise the count at every step.
-  const std::pair gaps(!missing.empty(), !group.arrivals || !group.has_history);
+  const std::pair gaps(!missing.empty(), !group.arrivals || !group.has_enough_samples);
   if (std::exchange(gaps_, gaps) != gaps)
     consumers_before_gap_ = std::max(consumers_, group.consumers);
   group.kept_consumers = std::min(group.consumers, consumers_before_gap_);

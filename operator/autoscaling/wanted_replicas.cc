@@ -52,7 +52,7 @@ WantedReplicas wanted_replicas(const ScalingSpec& spec, const GroupFigures& grou
   }
   // Incomplete figures are too low, so they must not remove a consumer.
   const bool is_partial = !group.missing.empty();
-  if (is_partial || (spec.rate_per_replica && !(group.arrivals && group.has_history)))
+  if (is_partial || (spec.rate_per_replica && !(group.arrivals && group.has_enough_samples)))
     wanted.demand = std::max(wanted.demand, real(group.kept_consumers));
   if (wanted.demand > real(spec.replicas_max)) wanted.limited_by = kMaxReplicas;
   wanted.replicas = std::max<std::int64_t>(

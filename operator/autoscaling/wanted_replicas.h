@@ -21,9 +21,9 @@ struct GroupFigures {
   bool shares_queues = false;
   bool is_throttled = false;
   bool broadcasts = false;
-  bool was_just_served = false;  // it got a message in the last few seconds
-  bool has_history = false;      // `arrivals` rests on enough samples
-  std::int64_t stalled_s = 0;    // how long it has had lag and consumers, and finished nothing
+  bool was_just_served = false;     // it got a message in the last few seconds
+  bool has_enough_samples = false;  // `arrivals` rests on enough samples
+  std::int64_t stalled_s = 0;       // how long it has had lag and consumers, and finished nothing
   std::optional<double> observed_rate{};  // per consumer and second, during the last backlog
   std::string missing{};                  // why some of its broker sets do not count
 };

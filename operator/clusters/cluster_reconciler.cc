@@ -95,10 +95,10 @@ Condition ClusterReconciler::reconcile(const std::stop_token& stop) {
     return {kReconciled, Truth::kUnknown, "Paused",
             "reconciliation is paused by the annotation gantry.dev/paused"};
   }
-  auto history = open_release(stop);
-  if (!history) return failure_of(history.error());
-  history_ = *std::move(history);
-  if (!history_.deployed) {
+  auto revisions = open_release(stop);
+  if (!revisions) return failure_of(revisions.error());
+  revisions_ = *std::move(revisions);
+  if (!revisions_.deployed) {
     auto retained = read_retained(installer_, target(), stop);
     if (!retained) return failure_of(retained.error());
     retained_ = *std::move(retained);
@@ -124,10 +124,10 @@ Result<void> ClusterReconciler::bind(const std::string& release, const std::stop
 }
 
 const Release* ClusterReconciler::previous() const {
-  return history_.deployed || !retained_ ? history_.deployed.get() : &retained_->release;
+  return revisions_.deployed || !retained_ ? revisions_.deployed.get() : &retained_->release;
 }
 
-Result<ReleaseHistory> ClusterReconciler::open_release(const std::stop_token& stop) {
+Result<Revisions> ClusterReconciler::open_release(const std::stop_token& stop) {
   const std::string name = release_name_of(resource_), known = text_at(fields_, "/release/name");
   if (!kube::is_object_name(name) || name.starts_with('-'))
     return make_error(ErrorCode::kInvalidArgument,
@@ -137,30 +137,30 @@ Result<ReleaseHistory> ClusterReconciler::open_release(const std::stop_token& st
         ErrorCode::kInvalidArgument,
         fmt::format("spec.adoptRelease cannot change: this cluster's release is {}", known));
   }
-  auto history =
+  auto revisions =
       bound_release_ == name ? releases_.read(name, stop) : make_error(ErrorCode::kUnavailable, "");
-  if (!history) {  // also if somebody has deleted the binding
+  if (!revisions) {  // also if somebody has deleted the binding
     GANTRY_TRY(bind(name, stop));
     // The API server's authorizer learns of a new binding a moment later.
-    for (int tries = 0; tries < kBindingTries && !history && !stop.stop_requested(); ++tries) {
+    for (int tries = 0; tries < kBindingTries && !revisions && !stop.stop_requested(); ++tries) {
       kube::wait_or_stop(kBindingPause, stop);
-      history = releases_.read(name, stop);
+      revisions = releases_.read(name, stop);
     }
-    if (!history) return history;
+    if (!revisions) return revisions;
   }
-  GANTRY_TRY(check_ownership(installer_, resource_, history->latest.get(), stop));
-  if (!history->latest || !history->latest->is_pending() || resource_.dry_run) return history;
+  GANTRY_TRY(check_ownership(installer_, resource_, revisions->latest.get(), stop));
+  if (!revisions->latest || !revisions->latest->is_pending() || resource_.dry_run) return revisions;
   // Only this thread runs Helm for the release, so that run was interrupted.
-  GANTRY_TRY(releases_.mark_failed(*history->latest, stop));
+  GANTRY_TRY(releases_.mark_failed(*revisions->latest, stop));
   const std::string text = fmt::format("revision {} was left {}, and is repeated",
-                                       history->latest->revision, history->latest->status);
+                                       revisions->latest->revision, revisions->latest->status);
   post_event(events_, cluster_kind(), resource_, {kube::EventType::kNormal, "Resumed", text}, stop);
   drift_due_us_ = 0;
   return releases_.read(name, stop);
 }
 
 Result<void> ClusterReconciler::remove_leftovers(const std::stop_token& stop) {
-  const auto& [latest, deployed, all_failed] = history_;
+  const auto& [latest, deployed, all_failed] = revisions_;
   if (!latest || latest->managed_by().empty()) return {};
   for (const auto& failed : all_failed) {
     if (latest == deployed) {
@@ -180,7 +180,7 @@ Result<void> ClusterReconciler::remove_leftovers(const std::stop_token& stop) {
 
 Result<void> ClusterReconciler::note_settled_replicas(const Rollout& rollout,
                                                       const std::stop_token& stop) {
-  const Release& release = *history_.deployed;
+  const Release& release = *revisions_.deployed;
   const auto stored = GANTRY_TRY(read_settled_replicas(installer_, target(), release, stop));
   const bool is_settled =
       rollout.are_brokers_current && rollout.ready_members == release.replicas();
@@ -194,17 +194,17 @@ Result<void> ClusterReconciler::note_settled_replicas(const Rollout& rollout,
 }
 
 Result<Rollout> ClusterReconciler::follow_rollout(const std::stop_token& stop) {
-  if (!history_.deployed) return Rollout();
-  auto rollout = live_.rollout(*history_.deployed, stop);
+  if (!revisions_.deployed) return Rollout();
+  auto rollout = live_.rollout(*revisions_.deployed, stop);
   if (!rollout) return rollout;
   if (std::exchange(pod_problem_, rollout->problem).empty())
     pod_problem_since_us_ = dependencies_.clock.steady_us();
   GANTRY_TRY(note_settled_replicas(*rollout, stop));
   // After a failed upgrade, the pods may be of either revision.
-  if (history_.latest != history_.deployed) return rollout;
-  describe(*history_.deployed, *rollout);
+  if (revisions_.latest != revisions_.deployed) return rollout;
+  describe(*revisions_.deployed, *rollout);
   if (rollout->state != Rollout::State::kWaiting || resource_.dry_run ||
-      history_.deployed->managed_by().empty())
+      revisions_.deployed->managed_by().empty())
     return rollout;
   const auto stuck =
       kube::replace_stuck_pods(installer_, resource_.name_space, target().release, stop);
@@ -218,8 +218,8 @@ Result<Rollout> ClusterReconciler::follow_rollout(const std::stop_token& stop) {
 }
 
 Condition ClusterReconciler::converge(const std::stop_token& stop) {
-  const ReleaseHistory& history = history_;
-  const Release* const installed = history.deployed.get();
+  const Revisions& revisions = revisions_;
+  const Release* const installed = revisions.deployed.get();
   const auto rollout = follow_rollout(stop);
   if (!rollout) return failure_of(rollout.error());
 
@@ -227,7 +227,7 @@ Condition ClusterReconciler::converge(const std::stop_token& stop) {
   std::optional<Condition> problem;
   if (!next) {
     problem = failure_of(next.error());
-  } else if (next->changes || installed == nullptr || history.latest != history.deployed) {
+  } else if (next->changes || installed == nullptr || revisions.latest != revisions.deployed) {
     const char* reason = installed == nullptr              ? "Installing"
                          : installed->managed_by().empty() ? "Adopting"
                                                            : "Upgrading";
@@ -243,7 +243,8 @@ Condition ClusterReconciler::converge(const std::stop_token& stop) {
     change_ = {};
   }
   // A refused spec leaves the cluster as it was, and that includes repairs.
-  if (installed == nullptr || installed->managed_by().empty() || history.latest != history.deployed)
+  if (installed == nullptr || installed->managed_by().empty() ||
+      revisions.latest != revisions.deployed)
     return *problem;
   const auto maintained = maintain(*installed, *rollout, stop);
   if (problem) return *problem;
@@ -273,7 +274,7 @@ Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::s
       .allows_lost_volumes = config.allow_lost_volumes,
       .settled_replicas = number_at(fields_, "/release/settledReplicas"),
       .rollout = rollout,
-      .retained_sets = retained_ && !history_.deployed ? retained_->sets : 0,
+      .retained_sets = retained_ && !revisions_.deployed ? retained_->sets : 0,
       .upgrade = {value_at(fields_, "/upgrade"), broker_sets_, dependencies_.clock.wall_ms()}};
   input.defaults["image"]["tag"] =
       config.image_tag.empty() ? dependencies_.app_version : config.image_tag;
@@ -341,8 +342,9 @@ Condition ClusterReconciler::deploy(Attempt& attempt, const HelmInput& input,
   const std::string key =
       fmt::format("{} {} {}", resource_.dry_run, progress.message, input.values.dump());
   if (attempt.key != key) attempt = {.key = key, .times = 0, .again_us = 0, .failure = {}};
-  if (attempt.failure && attempt.failure->reason == kHookBlocked && history_.latest) {
-    const HookJob hook = unfinished_hook(installer_, resource_.name_space, *history_.latest, stop);
+  if (attempt.failure && attempt.failure->reason == kHookBlocked && revisions_.latest) {
+    const HookJob hook =
+        unfinished_hook(installer_, resource_.name_space, *revisions_.latest, stop);
     if (!hook.exists) attempt.again_us = 0;
   }
   if (began_us < attempt.again_us) return attempt.failure.value_or(progress);
@@ -387,9 +389,9 @@ Result<Release> ClusterReconciler::render_checked(const HelmInput& input,
   // Until a cluster has run once, every value may be the mistake that has to be corrected.
   if (previous() != nullptr && number_at(fields_, "/release/settledReplicas"))
     GANTRY_TRY(check_compatibility(installer_, resource_.name_space, *rendered, *previous()));
-  if (history_.deployed)
-    GANTRY_TRY(secrets_.prepare_hooks(resource_, *history_.deployed, *rendered, stop));
-  GANTRY_TRY(live_.validate(*rendered, history_.deployed.get(), stop));
+  if (revisions_.deployed)
+    GANTRY_TRY(secrets_.prepare_hooks(resource_, *revisions_.deployed, *rendered, stop));
+  GANTRY_TRY(live_.validate(*rendered, revisions_.deployed.get(), stop));
   return rendered;
 }
 
@@ -398,9 +400,9 @@ std::expected<void, Condition> ClusterReconciler::run_helm(HelmInput input, cons
                                                            const std::stop_token& stop) {
   const Clock& clock = dependencies_.clock;
   const std::string& name_space = resource_.name_space;
-  input.runs_hooks = needs_hooks(installer_, name_space, history_, rendered);
+  input.runs_hooks = needs_hooks(installer_, name_space, revisions_, rendered);
   // The hook of an abandoned spec must not start later.
-  if (const auto& failed = history_.latest; failed != history_.deployed) {
+  if (const auto& failed = revisions_.latest; failed != revisions_.deployed) {
     const auto removed = remove_left_objects(installer_, target(), *failed, *failed, stop);
     if (!removed) return std::unexpected(failure_of(removed.error()));
   }

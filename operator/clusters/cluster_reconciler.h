@@ -52,7 +52,7 @@ class ClusterReconciler {
   };
 
   Condition reconcile(const std::stop_token& stop);
-  Result<ReleaseHistory> open_release(const std::stop_token& stop);
+  Result<Revisions> open_release(const std::stop_token& stop);
   Result<void> bind(const std::string& release, const std::stop_token& stop);
   HelmTarget target() const { return {resource_.name_space, release_name_of(resource_)}; }
   // The installed release, or else the retained one. Null: the cluster is new.
@@ -87,7 +87,7 @@ class ClusterReconciler {
   CustomResource resource_;     // its status has only this operator's fields, as last written
   nlohmann::json fields_;       // the status fields other than the condition
   nlohmann::json broker_sets_;  // as the release's operator reports them
-  ReleaseHistory history_;      // as of this pass
+  Revisions revisions_;         // as of this pass
   std::optional<RetainedRelease> retained_;
   std::string bound_release_;
   bool is_bound_paused_ = false, has_just_deployed_ = false;

@@ -12,16 +12,16 @@
 namespace gantry::ops {
 
 bool needs_hooks(kube::ApiClient& installer, const std::string& name_space,
-                 const ReleaseHistory& history, const Release& next) {
+                 const Revisions& revisions, const Release& next) {
   // The hooks of a failed revision may have issued other certificates.
-  if (!history.deployed ||
-      (history.latest != history.deployed &&
-       value_at(history.latest->values, "/security") != value_at(next.values, "/security")))
+  if (!revisions.deployed ||
+      (revisions.latest != revisions.deployed &&
+       value_at(revisions.latest->values, "/security") != value_at(next.values, "/security")))
     return true;
   for (const ManifestObject& hook : next.hooks) {
     // The name of a Job has a hash of its spec.
     if (hook.text({"metadata", "annotations", "helm.sh/hook"}) != "pre-install,pre-upgrade" ||
-        std::ranges::count(history.deployed->hooks, hook.title(), &ManifestObject::title) == 0)
+        std::ranges::count(revisions.deployed->hooks, hook.title(), &ManifestObject::title) == 0)
       return true;
   }
   const NeededSecrets needed = needed_secrets(next);

@@ -9,7 +9,7 @@ namespace gantry::ops {
 // False if `next` has only the hooks that create Secrets, they have run before with the same image
 // and arguments, and the Secrets are intact.
 bool needs_hooks(kube::ApiClient& installer, const std::string& name_space,
-                 const ReleaseHistory& history, const Release& next);
+                 const Revisions& revisions, const Release& next);
 
 struct HookJob {
   bool exists = false;

@@ -215,12 +215,11 @@ Result<Release> decode_release_secret(const kube::Object& secret) {
 ReleaseReader::ReleaseReader(kube::ApiClient& client, const std::string& name_space)
     : secrets_(client, {.kind = "Secret", .plural = "secrets"}, name_space) {}
 
-Result<ReleaseHistory> ReleaseReader::read(const std::string& release,
-                                           const std::stop_token& stop) {
+Result<Revisions> ReleaseReader::read(const std::string& release, const std::stop_token& stop) {
   const auto listed = secrets_.select("owner=helm,status!=superseded,name=" + release, stop);
   if (!listed) return make_error(ErrorCode::kUnavailable, listed.error().describe());
   auto before = std::exchange(decoded_, {});
-  ReleaseHistory history;
+  Revisions revisions;
   for (const kube::Object& secret : listed->objects) {
     const std::string key = secret.uid + "/" + secret.version;
     std::shared_ptr<const Release> revision = before[key];
@@ -232,11 +231,11 @@ Result<ReleaseHistory> ReleaseReader::read(const std::string& release,
     const auto keep_newer = [&](std::shared_ptr<const Release>& kept) {
       if (!kept || kept->revision < revision->revision) kept = revision;
     };
-    keep_newer(history.latest);
-    if (revision->status == "deployed") keep_newer(history.deployed);
-    if (revision->status == "failed") history.failed.push_back(revision);
+    keep_newer(revisions.latest);
+    if (revision->status == "deployed") keep_newer(revisions.deployed);
+    if (revision->status == "failed") revisions.failed.push_back(revision);
   }
-  return history;
+  return revisions;
 }
 
 Result<void> ReleaseReader::mark_failed(const Release& revision, const std::stop_token& stop) {

@@ -54,7 +54,7 @@ struct Release {
 Result<Release> parse_release(std::string_view json);
 Result<Release> decode_release_secret(const kube::Object& secret);
 
-struct ReleaseHistory {
+struct Revisions {
   std::shared_ptr<const Release> latest{};               // null: there is no such release
   std::shared_ptr<const Release> deployed{};             // the last revision that succeeded, if any
   std::vector<std::shared_ptr<const Release>> failed{};  // whose leftovers may still exist
@@ -65,7 +65,7 @@ class ReleaseReader {
  public:
   ReleaseReader(kube::ApiClient& client, const std::string& name_space);
 
-  Result<ReleaseHistory> read(const std::string& release, const std::stop_token& stop);
+  Result<Revisions> read(const std::string& release, const std::stop_token& stop);
   // Helm refuses to run while a revision is pending. Its record says what it may have created.
   Result<void> mark_failed(const Release& revision, const std::stop_token& stop);
   // Deletes the record of a revision.

@@ -50,16 +50,16 @@ Result<void> store_settled_replicas(kube::ApiClient& installer, const HelmTarget
 }
 
 Result<void> retain_release(kube::ApiClient& installer, const HelmTarget& target,
-                            const ReleaseHistory& history, const std::stop_token& stop) {
-  std::int64_t sets = history.deployed ? history.deployed->count_sets() : 0;
+                            const Revisions& revisions, const std::stop_token& stop) {
+  std::int64_t sets = revisions.deployed ? revisions.deployed->count_sets() : 0;
   if (sets == 0) return {};  // also while it waits for a restore
-  sets = std::max(sets, history.latest->count_sets());
-  for (const auto& failed : history.failed) sets = std::max(sets, failed->count_sets());
+  sets = std::max(sets, revisions.latest->count_sets());
+  for (const auto& failed : revisions.failed) sets = std::max(sets, failed->count_sets());
   const auto settled =
-      GANTRY_TRY(read_settled_replicas(installer, target, *history.deployed, stop));
+      GANTRY_TRY(read_settled_replicas(installer, target, *revisions.deployed, stop));
   // Members may have joined since.
-  const std::int64_t replicas = std::max(settled, history.deployed->replicas());
-  auto secret = secrets_of(installer, target).get(history.deployed->secret, stop);
+  const std::int64_t replicas = std::max(settled, revisions.deployed->replicas());
+  auto secret = secrets_of(installer, target).get(revisions.deployed->secret, stop);
   if (!secret) return make_error(ErrorCode::kUnavailable, secret.error().describe());
   const Json copy{
       {"apiVersion", "v1"},

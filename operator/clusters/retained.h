@@ -25,7 +25,7 @@ Result<void> store_settled_replicas(kube::ApiClient& installer, const HelmTarget
 
 // Before the release is uninstalled. Without a successful revision, an earlier copy stays.
 Result<void> retain_release(kube::ApiClient& installer, const HelmTarget& target,
-                            const ReleaseHistory& history, const std::stop_token& stop);
+                            const Revisions& revisions, const std::stop_token& stop);
 // nullopt: there is none, or its volumes are gone.
 Result<std::optional<RetainedRelease>> read_retained(kube::ApiClient& installer,
                                                      const HelmTarget& target,

@@ -81,26 +81,26 @@ Result<void> uninstall_cluster(const ClusterDependencies& dependencies, Installe
 
   const HelmTarget target{cluster.name_space, binding.release,
                           [&] { return stop.stop_requested(); }};
-  const auto history =
+  const auto revisions =
       GANTRY_TRY(ReleaseReader(installer, cluster.name_space).read(binding.release, stop));
-  if (const auto& release = history.latest) {
+  if (const auto& release = revisions.latest) {
     // An adoption that never succeeded leaves the release to its owner.
-    const Release& current = history.deployed ? *history.deployed : *release;
+    const Release& current = revisions.deployed ? *revisions.deployed : *release;
     if (current.managed_by() != cluster.name)
       return unbind_installer(dependencies.config, own, cluster, stop);
     // Volumes that an earlier resource has retained belong to this one only once it is installed.
     const auto retained = GANTRY_TRY(read_retained(installer, target, stop));
-    const bool owns_data = history.deployed || !retained;
+    const bool owns_data = revisions.deployed || !retained;
     if (const ManifestObject* cli = release->find("ConfigMap", "cli");
         cli != nullptr && deletes_data && owns_data) {
       binding.delete_data = cli->name.substr(0, cli->name.rfind("-cli"));
       GANTRY_TRY(bind_installer(dependencies.config, own, binding, stop));
     }
-    if (binding.delete_data.empty()) GANTRY_TRY(retain_release(installer, target, history, stop));
+    if (binding.delete_data.empty()) GANTRY_TRY(retain_release(installer, target, revisions, stop));
     // Helm deletes only the objects of the latest revision, and no hooks.
-    auto others = history.failed;
+    auto others = revisions.failed;
     others.push_back(release);
-    if (history.deployed && history.deployed != release) others.push_back(history.deployed);
+    if (revisions.deployed && revisions.deployed != release) others.push_back(revisions.deployed);
     for (const auto& other : others)
       GANTRY_TRY(remove_left_objects(installer, target, *other, *release, stop));
     GANTRY_TRY(dependencies.helm.uninstall(target));

@@ -20,8 +20,11 @@ class SimulatedBroker {
                   broker::SharedSettings::AskVoter ask_voter)
       : buckets_(config, clock, files, loop, storage),
         lifecycle(storage),
-        context{config,           clock,     files,  loop,  storage,
-                buckets_.history, lifecycle, stats_, host_, refuses_messages_,
+        context{config,        clock,
+                files,         loop,
+                storage,       buckets_.offloaded,
+                lifecycle,     stats_,
+                host_,         refuses_messages_,
                 is_name_taken_},
         messaging(context, replog::LogAppender(storage.log()), storage.queues(), buckets_,
                   std::move(ask_voter)) {}

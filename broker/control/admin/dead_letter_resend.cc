@@ -248,7 +248,7 @@ void report_when_committed(Messaging& messaging, AppendedLetter letter, WhenRese
 void resend_dead_letter(HandlerContext& context, ResendRequest request, WhenResent done) {
   look_up_messages(context, [&context, request = std::move(request),
                              done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    if (lookup.failure()) return done(std::unexpected(bucket_failure(*lookup.failure())));
     const auto place = message_at(context, lookup, protocol::dlq_topic(request.group),
                                   request.queue_id, request.offset);
     if (!lookup.complete()) return;

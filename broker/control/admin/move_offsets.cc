@@ -167,7 +167,7 @@ void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector
 void move_offsets(HandlerContext& context, MoveOffsets move, WhenMoved done) {
   look_up_messages(context, [&context, move = std::move(move),
                              done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    if (lookup.failure()) return done(std::unexpected(bucket_failure(*lookup.failure())));
     auto targets = targets_of(context, lookup, move);
     if (!lookup.complete()) return;
     if (!targets) return done(std::unexpected(std::move(targets).error()));

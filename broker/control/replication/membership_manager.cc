@@ -73,7 +73,7 @@ Result<raft_transport::Hello> MembershipManager::candidate(const raft::MemberId&
 }
 
 // Checks a joining broker's feature level and clock, and that its store is empty or shares this
-// broker set's log history.
+// broker set's log.
 Result<void> MembershipManager::check_candidate(const raft_transport::Hello& hello) const {
   const raft::Membership& ours = core().membership();
   const std::uint32_t level = static_cast<std::uint32_t>(storage_.state().feature_level());

@@ -41,9 +41,9 @@ protocol::Command json_or_refusal(const std::expected<Body, Refusal>& result) {
 // calls it again. `answer` must not refer to the request, which can be gone by then.
 inline void answer_from_log(BrokerContext& context, remoting::Exchange& exchange,
                             std::move_only_function<protocol::Command(LogLookup&)> answer,
-                            HistoryUse use = HistoryUse::kIfAvailable) {
+                            BucketUse use = BucketUse::kIfAvailable) {
   auto pass = [late = exchange.late(), answer = std::move(answer)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return late.reply(response_of(history_failure(*lookup.failure())));
+    if (lookup.failure()) return late.reply(response_of(bucket_failure(*lookup.failure())));
     protocol::Command response = answer(lookup);
     if (lookup.complete()) late.reply(std::move(response));
   };

@@ -88,7 +88,7 @@ void on_consume_directly(RemotingContext& context, Exchange& exchange,
   look_up_messages(context, [&context, position = id->position, forward = std::move(forward),
                              may_read = context.access.message_check(exchange, {}),
                              late = exchange.late()](LogLookup& lookup) {
-    if (lookup.failure()) return late.reply(response_of(history_failure(*lookup.failure())));
+    if (lookup.failure()) return late.reply(response_of(bucket_failure(*lookup.failure())));
     const auto stored = lookup.record(position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());

@@ -30,7 +30,7 @@ void on_explain(RemotingContext& context, Exchange& exchange,
        may = context.access.topic_check(exchange)](LogLookup& lookup) {
         return body_response(context.messaging.explainer.explain(lookup, group, may).to_json());
       },
-      HistoryUse::kNever);
+      BucketUse::kNever);
 }
 
 void on_report_history(RemotingContext& context, Exchange& exchange) {

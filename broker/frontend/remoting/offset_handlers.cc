@@ -50,7 +50,7 @@ void on_query_offset(RemotingContext& context, Exchange& exchange,
     if (!offset) return response_of(std::move(offset).error());
     return Command::response(0).with("offset", offset->v);
   };
-  answer_from_log(context, exchange, answer, HistoryUse::kRequired);
+  answer_from_log(context, exchange, answer, BucketUse::kRequired);
 }
 
 void on_update_offset(RemotingContext& context, Exchange& exchange,
@@ -90,7 +90,7 @@ void on_earliest_time(RemotingContext& context, Exchange& exchange,
         }
         return Command::response(0).with("timestamp", time_ms);
       },
-      HistoryUse::kRequired);
+      BucketUse::kRequired);
 }
 
 void on_search_by_time(RemotingContext& context, Exchange& exchange,
@@ -106,7 +106,7 @@ void on_search_by_time(RemotingContext& context, Exchange& exchange,
         if (lookup.complete()) context.messaging.stale_offsets.note_told(to, topic, id, offset);
         return Command::response(0).with("offset", offset.v);
       },
-      HistoryUse::kRequired);
+      BucketUse::kRequired);
 }
 
 constexpr auto kRows = std::to_array<Row>({

@@ -76,7 +76,7 @@ protocol::Command failure_response(const PullResponse& answer) {
     return remoting::response(answer.code, Cause::kNoLeader,
                               "another member is now the leader at the leader's address");
   }
-  if (answer.failure != nullptr) return response_of(history_failure(*answer.failure));
+  if (answer.failure != nullptr) return response_of(bucket_failure(*answer.failure));
   if (answer.code == ResponseCode::kFlowControl) {
     return remoting::response(answer.code, Cause::kQuotaExceeded,
                               "too many pulls wait for a quota");

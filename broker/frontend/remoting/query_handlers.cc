@@ -25,7 +25,7 @@ using protocol::RequestCode;
 using protocol::ResponseCode;
 
 void answer(const remoting::LateReply& late, const FoundMessages& found) {
-  if (found.failure) return late.reply(response_of(history_failure(*found.failure)));
+  if (found.failure) return late.reply(response_of(bucket_failure(*found.failure)));
   constexpr const char* kCutShort =
       "the search has stopped before the oldest offloaded messages; narrow the time range";
   protocol::Command response =
@@ -121,7 +121,7 @@ void on_view(RemotingContext& context, Exchange& exchange,
            may_read = context.access.message_check(exchange, {}, access::kGet),
            topic = std::string(only_topic ? header.topic : std::string_view())](
               const FoundMessages& found) {
-            if (found.failure) return late.reply(response_of(history_failure(*found.failure)));
+            if (found.failure) return late.reply(response_of(bucket_failure(*found.failure)));
             const auto record = protocol::decode_record(found.records);
             if (record && (topic.empty() || record->topic == topic) &&
                 (!may_read || (may_read(*record) && is_in_its_queue(context, *record, position)))) {

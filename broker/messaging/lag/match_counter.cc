@@ -9,7 +9,7 @@
 #include "broker/messaging/client/pull_rules.h"
 #include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/queue_names.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 namespace {
@@ -178,7 +178,7 @@ bool MatchCounter::is_worth_fetching(const Scan& scan, const Missing& missing) c
   if (scan.futile_fetches >= kScanFetchesMax) return false;
   if (std::holds_alternative<MissingEntries>(missing)) return true;
   const auto* const piece = std::get_if<tier::Piece>(&missing);
-  if (piece != nullptr && !context_.history.cache().is_worth_waiting_for(*piece)) return false;
+  if (piece != nullptr && !context_.offloaded.cache().is_worth_waiting_for(*piece)) return false;
   return scan.goal - scan.begin <= kShortBacklog ||
          scan.matches.count_from(scan.begin).messages < kSampleMatches;
 }

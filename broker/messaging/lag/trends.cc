@@ -130,7 +130,7 @@ bool Trends::sample_lag() {
     return true;
   }
   const std::string& topic = cursor_.topics.back();
-  LogLookup lookup(context_.storage.log(), nullptr, HistoryUse::kNever);
+  LogLookup lookup(context_.storage.log(), nullptr, BucketUse::kNever);
   lookup.forbid_deferrals();  // an estimate is enough
   std::int64_t lag = 0;
   for (const QueueLag& queue : lag_.lag(lookup, cursor_.group, topic)) {

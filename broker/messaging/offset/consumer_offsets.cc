@@ -40,7 +40,7 @@ tier::Found<std::optional<QueueOffset>> ConsumerOffsets::begin_of_new_group(
   const auto start = start_of(topic, known, online);
   if (!start) return std::nullopt;
   if (bounds.min < bounds.local_min && *start < context_.storage.log().begin()) {
-    const auto offloaded = context_.history.first_past(
+    const auto offloaded = context_.offloaded.first_past(
         topic, queue_id, [&](LogPosition position, std::int64_t) { return position >= *start; });
     if (!offloaded) return std::unexpected(offloaded.error());
     if (*offloaded) return std::clamp((*offloaded)->offset, bounds.min, bounds.local_min);

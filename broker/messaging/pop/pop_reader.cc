@@ -24,7 +24,7 @@
 #include "runtime/process_limits.h"
 #include "state/name_rules.h"
 #include "storage/record_facts.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 namespace {
@@ -312,8 +312,8 @@ void PopReader::read_in_turn(std::span<const Source> sources, Pass& pass) {
 void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, std::uint64_t reader,
                            Pass& pass) {
   if (pass.request.only_asks) return;
-  tier::History& history = context_.history;
-  tier::ReadWindow window = history.cache().windows().note_read(reader, pass.finished_turns > 0);
+  tier::OffloadedMessages& offloaded = context_.offloaded;
+  tier::ReadWindow window = offloaded.cache().windows().note_read(reader, pass.finished_turns > 0);
   std::uint8_t& until = pass.outcome.rotation.turns_until_read_ahead;
   until = static_cast<std::uint8_t>(until - std::min<std::size_t>(until, pass.finished_turns));
   if (!pass.has_unforeseen_miss && (until > 0 || pass.finished_turns == 0)) return;
@@ -333,14 +333,14 @@ void PopReader::read_ahead(std::span<const Source> sources, std::size_t first, s
     if (from && *from < stored->local_min)
       coming.emplace_back(&source, std::max(*from, stored->min));
     if (!from && from.error().record_bytes <= window.bytes &&
-        history.cache().read_ahead(from.error())) {
+        offloaded.cache().read_ahead(from.error())) {
       window.bytes -= from.error().record_bytes;
     }
   }
   std::size_t covered = 0;
   for (const auto& [source, offset] : coming) {
     const auto fetch = [&, &at = *source, from = offset](tier::ReadWindow part) {
-      return history.read_ahead(at.topic, at.queue_id, from, pass.filter.tag_bits(), part);
+      return offloaded.read_ahead(at.topic, at.queue_id, from, pass.filter.tag_bits(), part);
     };
     std::size_t bytes =
         fetch({window.bytes / (coming.size() - covered), window.blocks / coming.size()});
@@ -465,7 +465,7 @@ bool PopReader::read_again(const PopQueues::View& view, PoppedQueue& queue, Pass
     const PullResult read = reader_.read(queue.of.topic, queue.of.queue_id, offset, 1,
                                          pass.bytes_left(), MessageFilter(), pass.budget);
     if (read.missing) {
-      pass.miss(*read.missing, context_.history.cache());
+      pass.miss(*read.missing, context_.offloaded.cache());
       return false;
     }
     // The record is unreadable. QueueReader has logged the error.
@@ -554,7 +554,7 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
   }
   const tier::Found<QueueOffset> from = view.from ? *view.from : begin_of(pass.request, queue);
   if (!from) {
-    pass.miss(from.error(), context_.history.cache());
+    pass.miss(from.error(), context_.offloaded.cache());
     if (pass.missed) {
       pass.replayed = pass.last;
       pass.keeps_turn = true;
@@ -578,8 +578,8 @@ bool PopReader::read_fresh(const PopQueues::View& view, PoppedQueue& queue, Pass
       break;
     }
     pass.batch.is_cold = pass.batch.is_cold || read.lagging;
-    if (read.missing) pass.miss(*read.missing, context_.history.cache());
-    pass.note_replay(read, reads == 0 && queue.take.again.empty(), context_.history.cache());
+    if (read.missing) pass.miss(*read.missing, context_.offloaded.cache());
+    pass.note_replay(read, reads == 0 && queue.take.again.empty(), context_.offloaded.cache());
     if (read.missing) {
       at = read.next_begin;
       break;

@@ -10,7 +10,7 @@
 #include "broker/messaging/queue/queue_bounds.h"
 #include "protocol/group_topics.h"
 #include "protocol/queue_names.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 namespace {
@@ -52,11 +52,11 @@ ResponseCode response_code(PullStatus status, QueueOffset requested) {
 
 void read_ahead_of(MessagingContext& context, const PullPlace& pull, const PullResult& result) {
   const PullRequest& request = pull.request;
-  const tier::ReadWindow window = context.history.cache().windows().note_read(
+  const tier::ReadWindow window = context.offloaded.cache().windows().note_read(
       hashed_key(request.group, request.topic, request.queue_id), result.has_finished_block);
   if (result.has_finished_block || result.missing) {
-    context.history.read_ahead(request.topic, request.queue_id, result.next_begin,
-                               pull.filter.tag_bits(), window);
+    context.offloaded.read_ahead(request.topic, request.queue_id, result.next_begin,
+                                 pull.filter.tag_bits(), window);
   }
 }
 

@@ -122,7 +122,7 @@ void read_matches(MessagingContext& context, tier::MessageQuery query,
                     search = tier::MessageSearch(std::move(query))](LogLookup& lookup) mutable {
                      if (lookup.failure())
                        return reading->done({.records = {}, .failure = lookup.failure()});
-                     if (const auto searched = search.advance(context.history); !searched) {
+                     if (const auto searched = search.advance(context.offloaded); !searched) {
                        lookup.need(searched.error());
                        return;
                      }

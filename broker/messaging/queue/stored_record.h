@@ -12,8 +12,8 @@ namespace gantry::broker {
 // Calls `pass` to read local or offloaded messages. If data must be loaded first, calls it again.
 inline void look_up_messages(MessagingContext& context,
                              std::move_only_function<void(LogLookup&)> pass,
-                             HistoryUse use = HistoryUse::kRequired) {
-  look_up(LogLookup(context.storage.log(), &context.history, use), std::move(pass));
+                             BucketUse use = BucketUse::kRequired) {
+  look_up(LogLookup(context.storage.log(), &context.offloaded, use), std::move(pass));
 }
 
 inline bool has_topic_retention(const MessagingContext& context) {

@@ -77,7 +77,7 @@ Result<protocol::RecordView> LiteReader::find_record(LogPosition position, PullR
     if (missing) result.missing = *missing;
     return record;
   }
-  const auto found = context_.history.record_at(position);
+  const auto found = context_.offloaded.record_at(position);
   if (!found) result.missing = found.error();
   offloaded_ = found.value_or(tier::StoredRecord());
   if (!offloaded_.block) return make_error(ErrorCode::kNotFound, "it is not in memory, or gone");
@@ -92,7 +92,7 @@ LiteReader::Place LiteReader::search_back(std::string_view queue, const state::L
   const auto search =
       searches_.try_emplace({erased.position, std::string(queue)}, erased.position).first;
   const auto found =
-      tier::find_light_message(context_.history, queue, erased.offset - 1, from, search->second);
+      tier::find_light_message(context_.offloaded, queue, erased.offset - 1, from, search->second);
   if (found) {
     searches_.erase(search);
   } else {

@@ -14,7 +14,7 @@
 
 #include "broker/messaging/context.h"
 #include "broker/messaging/read/pull_result.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 

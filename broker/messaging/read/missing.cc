@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "broker/messaging/context.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 
 void fetch_missing(MessagingContext& context, Missing missing,
                    std::move_only_function<void(const Result<void>&)> fetched) {
   if (const auto* const piece = std::get_if<tier::Piece>(&missing)) {
-    return context.history.cache().fetch(*piece, std::move(fetched));
+    return context.offloaded.cache().fetch(*piece, std::move(fetched));
   }
   replog::LogReader::Retry retry = [fetched = std::move(fetched)]() mutable { fetched({}); };
   storage::StoreView& storage = context.storage;

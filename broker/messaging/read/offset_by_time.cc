@@ -42,8 +42,9 @@ std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLooku
   if (!queue || offset < queue->min || offset >= queue->max) return std::nullopt;
   if (offset < queue->local_min) {
     const auto message = lookup.find_offloaded(
-        {std::string(topic), queue_id, "at", offset.v},
-        [&](tier::History& history) { return history.message_from(topic, queue_id, offset); });
+        {std::string(topic), queue_id, "at", offset.v}, [&](tier::OffloadedMessages& bucket) {
+          return bucket.message_from(topic, queue_id, offset);
+        });
     return message && message->offset == offset ? message : std::nullopt;
   }
   std::optional<LogPosition> position;
@@ -68,12 +69,13 @@ std::optional<std::int64_t> store_time_at(MessagingContext& context, LogLookup& 
     return message->store_ms;
   const auto queue = queue_bounds(context, topic, queue_id);
   if (!queue || offset < queue->min || offset >= queue->local_min) return std::nullopt;
-  return context.history.estimate_store_ms(topic, queue_id, offset);
+  return context.offloaded.estimate_store_ms(topic, queue_id, offset);
 }
 
 tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
                                       std::string_view topic, std::int32_t queue_id,
-                                      std::int64_t question, const tier::History::IsPast& is_past) {
+                                      std::int64_t question,
+                                      const tier::OffloadedMessages::IsPast& is_past) {
   const QueueBounds queue = queue_bounds(context, topic, queue_id).value_or(QueueBounds());
   tier::MessagePlace found{queue.max, context.storage.log().committed()};
   QueueOffset low = queue.local_min;
@@ -94,7 +96,7 @@ tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& look
   if (low > queue.local_min || queue.min == queue.local_min) return found;
   auto offloaded = lookup.find_offloaded(
       {std::string(topic), queue_id, "past", question},
-      [&](tier::History& history) { return history.first_past(topic, queue_id, is_past); });
+      [&](tier::OffloadedMessages& bucket) { return bucket.first_past(topic, queue_id, is_past); });
   if (!offloaded || offloaded->offset >= low) return found;
   offloaded->offset = std::max(offloaded->offset, queue.min);
   return *offloaded;

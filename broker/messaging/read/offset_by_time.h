@@ -19,7 +19,8 @@ QueueOffset offset_by_time(MessagingContext& context, LogLookup& lookup, std::st
 // predicate within one `lookup`. The result is valid only if lookup.complete() is true.
 tier::MessagePlace first_message_past(MessagingContext& context, LogLookup& lookup,
                                       std::string_view topic, std::int32_t queue_id,
-                                      std::int64_t question, const tier::History::IsPast& is_past);
+                                      std::int64_t question,
+                                      const tier::OffloadedMessages::IsPast& is_past);
 
 // Returns nullopt if there is no message at `offset`, or if `lookup` must fetch data first.
 std::optional<tier::MessagePlace> message_at(MessagingContext& context, LogLookup& lookup,

@@ -12,7 +12,7 @@
 #include "protocol/tags.h"
 #include "runtime/process_limits.h"
 #include "storage/record_step.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 namespace {
@@ -204,7 +204,8 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
   result.status = PullStatus::kNoMatchedMessage;
   result.lagging = result.is_offloaded = true;
   for (bool is_full = false; !is_full && result.next_begin < end;) {
-    const auto next = context_.history.next(topic, queue_id, result.next_begin, filter.tag_bits());
+    const auto next =
+        context_.offloaded.next(topic, queue_id, result.next_begin, filter.tag_bits());
     if (!next) {
       if (result.messages == 0) result.missing = next.error();
       break;
@@ -236,7 +237,7 @@ void QueueReader::gather_offloaded(std::string_view topic, std::int32_t queue_id
       is_full = result.messages == most.count || budget.is_spent();
     }
     if (stored.block && stored.index == stored.block->entries.size()) {
-      context_.history.cache().release(next->piece);
+      context_.offloaded.cache().release(next->piece);
       result.has_finished_block = true;
     }
   }

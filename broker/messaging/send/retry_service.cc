@@ -143,7 +143,7 @@ void RetryService::read_and_store(SendBackRequest message, Rules rules, WhenDone
   look_up_messages(context_, lifetime_.guard([this, message = std::move(message),
                                               rules = std::move(rules),
                                               done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    if (lookup.failure()) return done(std::unexpected(bucket_failure(*lookup.failure())));
     const auto stored = lookup.record(message.position);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());

@@ -34,8 +34,8 @@ Buckets::Buckets(const config::BrokerConfig& config, const Clock& clock, io::Fil
       writes(open(config.tier_place, config.broker_name, false)),
       staged(files, config.store_path_root_dir, loop, storage, *writes),
       reads(staged.overlay(open(config.tier_place, config.broker_name, true))),
-      cache(loop, clock, *reads, history_cache_bytes(runtime::process_limits().memory_bytes)),
-      history(storage.state(), cache) {}
+      cache(loop, clock, *reads, bucket_cache_bytes(runtime::process_limits().memory_bytes)),
+      offloaded(storage.state(), cache) {}
 
 std::unique_ptr<bucket::Bucket> Buckets::open(const std::string& place, const std::string& folder,
                                               bool is_for_readers) {

@@ -5,7 +5,7 @@
 #include <stop_token>
 
 #include "broker/messaging/tier/staged_upload.h"
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 namespace gantry::broker {
 
@@ -33,7 +33,7 @@ class Buckets {
   StagedUpload staged;
   const std::unique_ptr<bucket::Bucket> reads;
   tier::FetchCache cache;
-  tier::History history;
+  tier::OffloadedMessages offloaded;
 };
 
 }  // namespace gantry::broker

@@ -158,7 +158,7 @@ bool Offloader::update_catalog() {
 bool Offloader::enable() {
   storage::StoreView& storage = context_.storage;
   const state::StateMachine& state = storage.state();
-  if (state.feature_level() < state::kHistoryLevel || storage.is_importing() ||
+  if (state.feature_level() < state::kTieringLevel || storage.is_importing() ||
       !state.topics().knows_all_begins()) {
     return false;
   }

@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kTierStepPeriod{500};
 // Returns how many threads tiered storage needs. kResolvers estimates libcurl's DNS threads. An
 // estimate suffices, because a request is retried if its DNS thread cannot start.
 int Tiering::threads() {
-  const std::size_t cache_bytes = history_cache_bytes(runtime::process_limits().memory_bytes);
+  const std::size_t cache_bytes = bucket_cache_bytes(runtime::process_limits().memory_bytes);
   constexpr std::size_t kWorkers = 5, kResolvers = 8;
   return static_cast<int>(tier::FetchCache::threads_for(cache_bytes) +
                           tier::ParallelPuts::kThreads + kWorkers + kResolvers);

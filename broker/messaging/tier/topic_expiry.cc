@@ -63,7 +63,7 @@ void TopicExpiry::on_stopping() {
 
 void TopicExpiry::run() {
   if (!context_.storage.leading() || !has_topic_retention(context_) ||
-      context_.storage.state().feature_level() < state::kHistoryLevel) {
+      context_.storage.state().feature_level() < state::kTieringLevel) {
     return;
   }
   const bool is_tiered = context_.storage.state().tier().is_enabled();

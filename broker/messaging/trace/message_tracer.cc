@@ -297,7 +297,7 @@ class MessageTracer::Search {
     }
     lookups_.run([this] {
       look_up_messages(context_, lifetime_.guard([this](LogLookup& lookup) { respond(lookup); }),
-                       HistoryUse::kNever);
+                       BucketUse::kNever);
     });
   }
 

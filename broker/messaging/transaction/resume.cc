@@ -50,7 +50,7 @@ Verdict store_half(MessageAppender& appender, const protocol::RecordView& record
 void Transactions::resume(LogPosition given_up, TopicCheck check, WhenDone done) {
   look_up_messages(context_, lifetime_.guard([this, given_up, check = std::move(check),
                                               done = std::move(done)](LogLookup& lookup) mutable {
-    if (lookup.failure()) return done(std::unexpected(history_failure(*lookup.failure())));
+    if (lookup.failure()) return done(std::unexpected(bucket_failure(*lookup.failure())));
     const auto stored = lookup.record(given_up);
     if (!lookup.complete()) return;
     const auto record = stored ? protocol::decode_record(*stored) : std::unexpected(stored.error());

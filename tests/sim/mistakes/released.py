@@ -115,7 +115,7 @@ MISTAKES = [
         needs="tiering,full-disks",
     ),
     Mistake(
-        "the leader's own retention erases the set's history",
+        "the leader's own retention erases the set's offloaded messages",
         "broker/messaging/tier/shared_settings.cc",
         "settings.raise_to(*theirs);",
         "",

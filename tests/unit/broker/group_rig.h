@@ -136,8 +136,8 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
       lifecycle_.emplace(*storage_);
       buckets_.emplace(config, clock, io::posix_file_system(), shard, *storage_);
       context_.reset(new BrokerContext{
-          {config, clock, io::posix_file_system(), shard, *storage_, buckets_->history, *lifecycle_,
-           stats_, host_, refuses_messages_, is_name_taken_},
+          {config, clock, io::posix_file_system(), shard, *storage_, buckets_->offloaded,
+           *lifecycle_, stats_, host_, refuses_messages_, is_name_taken_},
           address_,
           "127.0.0.1:2"});
       const auto started = storage_->start(host_, *this);

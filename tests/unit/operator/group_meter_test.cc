@@ -41,9 +41,9 @@ class GroupMeterTest : public ::testing::Test {
 };
 
 TEST_F(GroupMeterTest, SumsTheSets) {
-  EXPECT_FALSE(keep_up(59).has_history);
+  EXPECT_FALSE(keep_up(59).has_enough_samples);
   const GroupFigures figures = keep_up(2);
-  EXPECT_TRUE(figures.has_history);
+  EXPECT_TRUE(figures.has_enough_samples);
   EXPECT_EQ(figures.arrivals, 20);
   EXPECT_EQ(figures.queues, 6);
   EXPECT_EQ(figures.consumers, 3);

@@ -33,7 +33,7 @@ class WantedReplicasTest : public ::testing::Test {
                      .queues = 8,
                      .consumers = 3,
                      .shares_queues = true,
-                     .has_history = true};
+                     .has_enough_samples = true};
 };
 
 TEST_F(WantedReplicasTest, FollowsArrivalsAndTheBacklog) {
@@ -78,7 +78,7 @@ TEST_F(WantedReplicasTest, TheLowestLimitIsNamed) {
 }
 
 TEST_F(WantedReplicasTest, PullConsumersGetEqualSharesOfTheQueues) {
-  group = {.queues = 8, .has_history = true};
+  group = {.queues = 8, .has_enough_samples = true};
   std::vector<std::int64_t> counts;
   for (int needed = 0; needed <= 9; ++needed) {
     group.arrivals = 100 * needed;
@@ -91,7 +91,7 @@ TEST_F(WantedReplicasTest, IncompleteFiguresRemoveNoConsumer) {
   group = {.arrivals = 0, .queues = 8, .consumers = 6, .kept_consumers = 5};
   EXPECT_EQ(wanted(), is(5));
   EXPECT_FALSE(wanted_replicas(spec, group).is_active);
-  group.has_history = true;
+  group.has_enough_samples = true;
   EXPECT_EQ(wanted(), is(0));
   spec.rate_per_replica.reset();
   group.missing = "broker set b has no leader";

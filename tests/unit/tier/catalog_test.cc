@@ -73,7 +73,7 @@ TEST_F(Catalog, AShorterLogIsOffloadedAgain) {
 }
 
 TEST_F(Catalog, SurvivesASnapshotWithTopicStarts) {
-  apply(set_feature_level_command({}, kHistoryLevel));
+  apply(set_feature_level_command({}, kTieringLevel));
   protocol::TopicConfig topic;
   topic.topic_name = "T";
   apply(put_topics_command({}, {&topic, 1}));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tier/history.h"
+#include "tier/offloaded_messages.h"
 
 #include <algorithm>
 #include <ranges>
@@ -23,13 +23,14 @@ const Fence* page_for(const std::vector<Fence>& fences, const auto& key, auto pr
 
 }  // namespace
 
-std::span<const state::Segment> History::segments_of(std::string_view topic) const {
+std::span<const state::Segment> OffloadedMessages::segments_of(std::string_view topic) const {
   // Earlier ones may list a deleted topic of the same name.
   return state_.tier().segments_from(state_.topics().retained_from(topic));
 }
 
-Found<History::QueuePointer> History::queue_in(const state::Segment& segment,
-                                               std::string_view topic, std::int32_t queue_id) {
+Found<OffloadedMessages::QueuePointer> OffloadedMessages::queue_in(const state::Segment& segment,
+                                                                   std::string_view topic,
+                                                                   std::int32_t queue_id) {
   const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
   const QueueKey key{topic, queue_id};
   const Fence* const fence = page_for(root->directory, key, key_of_fence);
@@ -41,8 +42,8 @@ Found<History::QueuePointer> History::queue_in(const state::Segment& segment,
   return QueuePointer(page, &*queue);
 }
 
-Found<History::QueuePointer> History::queue_numbered(const state::Segment& segment,
-                                                     const Root& root, std::int64_t number) {
+Found<OffloadedMessages::QueuePointer> OffloadedMessages::queue_numbered(
+    const state::Segment& segment, const Root& root, std::int64_t number) {
   const Fence* const fence = page_for(root.directory, number, &Fence::number);
   if (fence == nullptr) return nullptr;
   const auto page =
@@ -51,8 +52,8 @@ Found<History::QueuePointer> History::queue_numbered(const state::Segment& segme
   return index < page->queues.size() ? QueuePointer(page, &page->queues[index]) : nullptr;
 }
 
-Found<std::vector<History::QueuePointer>> History::queues_of(const state::Segment& segment,
-                                                             std::string_view topic) {
+Found<std::vector<OffloadedMessages::QueuePointer>> OffloadedMessages::queues_of(
+    const state::Segment& segment, std::string_view topic) {
   const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
   const std::vector<Fence>& fences = root->directory;
   const Fence* const first = page_for(fences, QueueKey{topic, 0}, key_of_fence);
@@ -70,8 +71,9 @@ Found<std::vector<History::QueuePointer>> History::queues_of(const state::Segmen
 }
 
 // An offset lies in the first segment in which its queue ends behind it.
-Found<History::Located> History::locate(std::string_view topic, std::int32_t queue_id,
-                                        QueueOffset offset) {
+Found<OffloadedMessages::Located> OffloadedMessages::locate(std::string_view topic,
+                                                            std::int32_t queue_id,
+                                                            QueueOffset offset) {
   Located found;
   hints_.resize(kHints);
   LogPosition& hint = hints_[(crc32(topic) + static_cast<std::uint32_t>(queue_id)) % kHints];
@@ -101,8 +103,9 @@ Found<History::Located> History::locate(std::string_view topic, std::int32_t que
   return found;
 }
 
-Found<History::Next> History::next(std::string_view topic, std::int32_t queue_id,
-                                   QueueOffset offset, std::int64_t tag_bits) {
+Found<OffloadedMessages::Next> OffloadedMessages::next(std::string_view topic,
+                                                       std::int32_t queue_id, QueueOffset offset,
+                                                       std::int64_t tag_bits) {
   const auto at = GANTRY_TRY(locate(topic, queue_id, offset));
   if (at.segment == nullptr) return Next{QueueOffset(INT64_MAX), {}};
   auto wanted =
@@ -122,8 +125,9 @@ Found<History::Next> History::next(std::string_view topic, std::int32_t queue_id
               std::move(piece)};
 }
 
-std::size_t History::read_ahead(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
-                                std::int64_t tag_bits, ReadWindow window) {
+std::size_t OffloadedMessages::read_ahead(std::string_view topic, std::int32_t queue_id,
+                                          QueueOffset offset, std::int64_t tag_bits,
+                                          ReadWindow window) {
   const auto at = locate(topic, queue_id, offset);
   if (!at) cache_.read_ahead(at.error());
   if (!at || at->segment == nullptr) return 0;
@@ -153,7 +157,7 @@ std::size_t History::read_ahead(std::string_view topic, std::int32_t queue_id, Q
 }
 
 // The block's last message fits.
-Found<std::optional<MessagePlace>> History::first_in(
+Found<std::optional<MessagePlace>> OffloadedMessages::first_in(
     const state::Segment& segment, const Block& block,
     const std::function<bool(const MessagePlace&)>& fits) {
   if (fits(block.first)) return block.first;
@@ -162,9 +166,9 @@ Found<std::optional<MessagePlace>> History::first_in(
   return entry == records->entries.end() ? block.last : entry->place;
 }
 
-Found<std::optional<MessagePlace>> History::message_from(std::string_view topic,
-                                                         std::int32_t queue_id,
-                                                         QueueOffset offset) {
+Found<std::optional<MessagePlace>> OffloadedMessages::message_from(std::string_view topic,
+                                                                   std::int32_t queue_id,
+                                                                   QueueOffset offset) {
   while (true) {
     const auto at = GANTRY_TRY(locate(topic, queue_id, offset));
     if (at.segment == nullptr) return std::nullopt;
@@ -178,8 +182,9 @@ Found<std::optional<MessagePlace>> History::message_from(std::string_view topic,
   }
 }
 
-std::optional<std::int64_t> History::estimate_store_ms(std::string_view topic,
-                                                       std::int32_t queue_id, QueueOffset offset) {
+std::optional<std::int64_t> OffloadedMessages::estimate_store_ms(std::string_view topic,
+                                                                 std::int32_t queue_id,
+                                                                 QueueOffset offset) {
   if (const auto exact = message_from(topic, queue_id, offset); exact && *exact) {
     return (*exact)->store_ms;
   }
@@ -190,9 +195,9 @@ std::optional<std::int64_t> History::estimate_store_ms(std::string_view topic,
   return segments.empty() ? std::nullopt : std::optional(segments.front().first_ms);
 }
 
-Found<std::optional<MessagePlace>> History::first_past(std::string_view topic,
-                                                       std::int32_t queue_id,
-                                                       const IsPast& is_past) {
+Found<std::optional<MessagePlace>> OffloadedMessages::first_past(std::string_view topic,
+                                                                 std::int32_t queue_id,
+                                                                 const IsPast& is_past) {
   const std::span<const state::Segment> segments = segments_of(topic);
   const auto segment = std::ranges::partition_point(
       segments, [&](const state::Segment& s) { return !is_past(s.to - 1, s.last_ms); });
@@ -209,7 +214,7 @@ Found<std::optional<MessagePlace>> History::first_past(std::string_view topic,
   return first_in(*segment, *block, fits);
 }
 
-Found<StoredRecord> History::record_at(LogPosition position) {
+Found<StoredRecord> OffloadedMessages::record_at(LogPosition position) {
   const state::Segment* const segment = state_.tier().segment_at(position);
   if (segment == nullptr) return StoredRecord{};
   const auto root = GANTRY_TRY(get<Root>(root_piece(*segment)));
@@ -232,8 +237,9 @@ Found<StoredRecord> History::record_at(LogPosition position) {
   return StoredRecord{records, static_cast<std::size_t>(entry - entries.begin())};
 }
 
-Found<StoredRecord> History::last_with_key(const state::Segment& segment, std::int64_t hash,
-                                           LogPosition from, LogPosition below) {
+Found<StoredRecord> OffloadedMessages::last_with_key(const state::Segment& segment,
+                                                     std::int64_t hash, LogPosition from,
+                                                     LogPosition below) {
   const auto root = GANTRY_TRY(get<Root>(root_piece(segment)));
   const std::vector<Fence>& fences = root->keys;
   for (auto fence = std::ranges::upper_bound(fences, hash, {}, &Fence::key);

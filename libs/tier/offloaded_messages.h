@@ -24,12 +24,13 @@ struct StoredRecord {
   std::string_view bytes() const { return block->record(entry()); }
 };
 
-class History {
+class OffloadedMessages {
  public:
   // False for the oldest messages of a queue, and true from some message on.
   using IsPast = std::function<bool(LogPosition position, std::int64_t store_ms)>;
 
-  History(const state::StateMachine& state, FetchCache& cache) : state_(state), cache_(cache) {}
+  OffloadedMessages(const state::StateMachine& state, FetchCache& cache)
+      : state_(state), cache_(cache) {}
 
   FetchCache& cache() { return cache_; }
   const state::StateMachine& state() const { return state_; }
