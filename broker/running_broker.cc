@@ -179,7 +179,11 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   FeatureLevel feature_level_{
       context_, peers_, [this](std::int32_t level) { return site_.check_standby_supports(level); }};
   StateComparison comparison_{context_};
-  Messaging messaging_{context_, replog::LogAppender(storage_->log()), storage_->queues(), buckets_,
+  Messaging messaging_{context_,
+                       *storage_,
+                       replog::LogAppender(storage_->log()),
+                       storage_->queues(),
+                       buckets_,
                        [this](const raft::MemberId& voter) {
                          const auto hello = peers_.hello_of(voter);
                          return hello ? state::TierSettings::of(hello->tier_settings)
@@ -188,7 +192,7 @@ class BrokerParts final : public RunningBroker, private storage::RoleObserver {
   HistoryReporter history_reporter_{context_, shard_, leader_route_, messaging_.deliveries};
   MemoryPressureHandler memory_{config_,         shard_,   context_.clock,
                                 storage_->log(), buffers_, runtime::process_limits().memory_bytes};
-  BackupSource backups_{context_, buckets_};
+  BackupSource backups_{context_, *storage_, buckets_};
   ConsumerReports reports_{context_, messaging_.clients};
   TransactionLister transaction_lister_{context_};
   Trends trends_{context_, messaging_.lag};

@@ -22,12 +22,14 @@ void limit_tables(storage::StoreView& storage) {
 
 }  // namespace
 
-Messaging::Messaging(MessagingContext& context, replog::LogAppender log, index::QueueStore& queues,
-                     Buckets& buckets, SharedSettings::AskVoter ask_voter)
+Messaging::Messaging(MessagingContext& context, storage::StoreWriter& writer,
+                     replog::LogAppender log, index::QueueStore& queues, Buckets& buckets,
+                     SharedSettings::AskVoter ask_voter)
     : LifecycleListener(context.lifecycle, Stage::kBackground),
       context_(context),
+      writer_(writer),
       appender(context, lite_places, log, queues),
-      tiering(context, buckets, std::move(ask_voter), [this] { retention.run(false); }) {
+      tiering(context, writer, buckets, std::move(ask_voter), [this] { retention.run(false); }) {
   context_.stats.set_system_topics([&storage = context_.storage](std::string_view topic) {
     return storage.system_topics().is_system_topic(topic);
   });

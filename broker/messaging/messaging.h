@@ -31,16 +31,18 @@
 #include "broker/messaging/trace/group_explainer.h"
 #include "broker/messaging/trace/message_tracer.h"
 #include "broker/messaging/transaction/transactions.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
 class Messaging final : private LifecycleListener {
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
 
  public:
   // Construct it between Storage::open() and Storage::start(). The arguments outlive it.
-  Messaging(MessagingContext& context, replog::LogAppender log, index::QueueStore& queues,
-            Buckets& buckets, SharedSettings::AskVoter ask_voter);
+  Messaging(MessagingContext& context, storage::StoreWriter& writer, replog::LogAppender log,
+            index::QueueStore& queues, Buckets& buckets, SharedSettings::AskVoter ask_voter);
 
   // Ends the POP leases of messages that a purge or a deletion has just removed.
   void release_gone_leases();
@@ -68,9 +70,9 @@ class Messaging final : private LifecycleListener {
   Scheduler scheduler{context_.loop};
   // `timers` is not constructed yet. That is safe, because `delays` only stores the reference.
   DelayDelivery delays{context_, appender, timers, scheduler};
-  TimerDelivery timers{context_, appender, scheduler};
+  TimerDelivery timers{context_, writer_, appender, scheduler};
   Transactions transactions{context_, appender, clients, scheduler};
-  MessageSender sender{context_, appender, quotas, groups, locks, timers, transactions};
+  MessageSender sender{context_, writer_, appender, quotas, groups, locks, timers, transactions};
   ReplyService replies{context_, quotas, clients, sender, appender};
   RetryService retries{context_, appender, groups, quotas.creations};
   PullService pulls{context_, quotas, groups, pull_rules, lag.filters(), stale_offsets, deliveries};
@@ -97,6 +99,7 @@ class Messaging final : private LifecycleListener {
   Tiering tiering;
   TopicExpiry expiry{context_, tiering, stale_leases, lite_leases};
   Retention retention{context_,
+                      writer_,
                       tiering,
                       {{&transactions, &delays, &timers}, &timers, {&stale_leases, &lite_leases}}};
 

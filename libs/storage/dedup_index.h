@@ -24,6 +24,7 @@ class DedupIndex {
   index::QueueStore& files() { return queues_; }
   // The leader also adds the messages that are not committed yet.
   DedupWindow& window() { return window_; }
+  const DedupWindow& window() const { return window_; }
 
   // A committed record with the property __GANTRY_DEDUP. Copies of messages are left out.
   void add(const protocol::RecordView& record, std::string_view digest_text);

@@ -12,6 +12,7 @@
 #include "index/queue_check.h"
 #include "logging/log.h"
 #include "replog/log_repair.h"
+#include "storage/applier.h"
 
 namespace gantry::storage {
 namespace {

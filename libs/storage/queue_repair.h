@@ -9,10 +9,11 @@
 
 #include "base/lifetime.h"
 #include "replog/replica.h"
-#include "storage/applier.h"
 #include "storage/parts.h"
 
 namespace gantry::storage {
+
+class Applier;
 
 class QueueRepair {
  public:

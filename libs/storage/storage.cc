@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/storage.h"
 
-#include <cassert>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -30,9 +29,12 @@ constexpr std::chrono::seconds kIndexFlushMax{10};
 
 Storage::Storage(runtime::Loop& shard, io::FileSystem& files, const config::BrokerConfig& config,
                  Clock& clock, TuneLog tune, TuneReplica tune_replica, std::int32_t supported_level)
-    : StoreView(shard, files, config, clock, supported_level),
+    : StoreWriter(owned_parts_, recovered_, queue_repair_),
+      owned_parts_(shard, files, config, clock, supported_level),
       tune_(std::move(tune)),
-      tune_replica_(std::move(tune_replica)) {}
+      tune_replica_(std::move(tune_replica)) {
+  set_standby_end(LogPosition(config.site_peer.empty() ? INT64_MAX : 0));
+}
 
 Result<void> Storage::open() {
   const config::BrokerConfig& config = parts_.config;
@@ -66,6 +68,8 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   options.pool = pool;
   options.supported_level = parts_.state.supported_level();
   member_ = std::make_unique<Member>(parts_, checkpoints_, transport, options, std::move(import));
+  running_ = {member_.get(), &member_->replica(), &member_->proposals(), &member_->offsets(),
+              &member_->store_time()};
   queue_repair_.start(member_->replica());
   GANTRY_TRY(check_timer_index(*this, parts_.files, parts_.config));
   GANTRY_TRY(check_dedup_index(parts_));
@@ -106,24 +110,6 @@ replog::ReplicaOptions Storage::replica_options(const protocol::RecordHost& stor
   options.seed = std::hash<std::string>{}(parts_.log->member_uuid());
   if (tune_replica_) tune_replica_(options);
   return options;
-}
-
-std::int64_t StoreView::repairs() {
-  const std::uint64_t key_runs = index() == nullptr ? 0 : index()->stats().damaged_runs;
-  return log_repair().repairs() + queue_repair_.repairs() + parts_.index_repairs +
-         static_cast<std::int64_t>(key_runs);
-}
-
-bool StoreView::alone() const { return storage::alone(parts_, recovered_.from_apache); }
-
-void StoreView::propose_trim(LogPosition position, state::Proposals::Done done) {
-  // The state forgets terms that end before it; members that join need those of every file.
-  assert(position.v % log().file_bytes() == 0);
-  member_->queue_ends().note(position,
-                             [this, position, done = std::move(done)](Result<void> noted) mutable {
-                               if (noted) return proposals().trim_log(position, std::move(done));
-                               if (done) done(std::move(noted));
-                             });
 }
 
 Result<void> Storage::stop() {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens and closes everything that a broker keeps on disk: the log and its replica, the replicated
 // state and its snapshots, the consume queues and the key index.
-//   store_view.h   gives the broker's services access to these components
+//   store_view.h   lets the broker's services read these components
+//   store_writer.h lets a few of them change the components directly
 //   recovery.h     makes the components consistent when the store is opened
 //   applier.h      applies each committed record
 //   member.h       handles changes of role, and snapshots from the leader
@@ -15,11 +16,16 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "storage/store_view.h"
+#include "storage/applier.h"
+#include "storage/checkpoints.h"
+#include "storage/member.h"
+#include "storage/recovery.h"
+#include "storage/store_writer.h"
+#include "storage/write_back.h"
 
 namespace gantry::storage {
 
-class Storage final : public StoreView {
+class Storage final : public StoreWriter {
  public:
   // Hooks with which tests and the simulator adjust the options of the log and the replica.
   using TuneLog = std::function<void(replog::LogOptions&)>;
@@ -44,6 +50,7 @@ class Storage final : public StoreView {
   replog::Replica& replica() { return member_->replica(); }
   state::StateMachine& state() { return parts_.state; }
   index::QueueStore& queues() { return parts_.queues; }
+  index::KeyIndex* index() { return parts_.index.index(); }  // null if there is no key index
   Checkpoints& checkpoints() { return checkpoints_; }
   io::Spool make_spool() const { return parts_.make_spool(); }
   void set_standby_end(LogPosition end) { standby_end_ = end; }
@@ -52,6 +59,14 @@ class Storage final : public StoreView {
   Result<void> write_first_checkpoint();
   replog::ReplicaOptions replica_options(const protocol::RecordHost& store_host) const;
 
+  std::shared_ptr<void> lock_;
+  Parts owned_parts_;
+  Applier applier_{parts_};
+  WriteBack write_back_{parts_};
+  Checkpoints checkpoints_{parts_};
+  Recovered recovered_;
+  std::unique_ptr<Member> member_;
+  QueueRepair queue_repair_{parts_, applier_};
   const TuneLog tune_;
   const TuneReplica tune_replica_;
   // The start of the first log file that open() found on disk. If earlier files were lost, open()

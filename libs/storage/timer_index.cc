@@ -100,7 +100,7 @@ Result<std::size_t> TimerIndex::read(std::int64_t slot, QueueOffset& at,
   return count;
 }
 
-std::int64_t TimerIndex::entries() {
+std::int64_t TimerIndex::entries() const {
   std::int64_t count = 0;
   queues_.for_each([&](std::string_view, std::int32_t, const index::ConsumeQueue& queue) {
     count += queue.max() - queue.min();

@@ -54,7 +54,7 @@ class TimerIndex {
   // Entries of a slot from `at` on, in the order of the log, and moves `at` behind them; 0 at the
   // end of the slot.
   Result<std::size_t> read(std::int64_t slot, QueueOffset& at, std::span<TimerEntry> out);
-  std::int64_t entries();  // delivered ones of the first slot are among them
+  std::int64_t entries() const;  // delivered ones of the first slot are among them
 
  private:
   void find_slots();

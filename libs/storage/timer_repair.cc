@@ -50,7 +50,7 @@ Result<void> for_each_queued_timer(StoreView& storage,
 }
 
 // 0 if it cannot be read.
-std::int64_t count_indexed_timers(StoreView& storage) {
+std::int64_t count_indexed_timers(StoreWriter& storage) {
   TimerIndex& index = storage.timers();
   std::array<TimerEntry, 256> entries;
   std::int64_t pending = 0;
@@ -69,7 +69,7 @@ std::int64_t count_indexed_timers(StoreView& storage) {
 
 }  // namespace
 
-Result<void> rebuild_timer_index(StoreView& storage, io::FileSystem& files,
+Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config) {
   GANTRY_TRY(for_each_queued_timer(storage, [](const TimerEntry&) {}));
   GANTRY_TRY(io::write_file_atomically(files, rebuild_mark(config), ""));
@@ -85,7 +85,7 @@ Result<void> rebuild_timer_index(StoreView& storage, io::FileSystem& files,
   return {};
 }
 
-Result<void> check_timer_index(StoreView& storage, io::FileSystem& files,
+Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config) {
   const bool was_rebuilt = files.exists(rebuild_mark(config)).value_or(false);
   if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt)) return {};

@@ -4,16 +4,16 @@
 // members. Both calls read the whole queue, and block. Log shard only.
 #pragma once
 
-#include "storage/storage.h"
+#include "storage/store_writer.h"
 
 namespace gantry::storage {
 
 // After an error, the index is unchanged.
-Result<void> rebuild_timer_index(StoreView& storage, io::FileSystem& files,
+Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config);
 // At start-up, because a corrupt file can load as a shorter index. It checks with a tierPlace, and
 // after a rebuild, which may have been interrupted.
-Result<void> check_timer_index(StoreView& storage, io::FileSystem& files,
+Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config);
 
 }  // namespace gantry::storage

@@ -26,7 +26,7 @@ class SimulatedBroker {
                 lifecycle,     stats_,
                 host_,         refuses_messages_,
                 is_name_taken_},
-        messaging(context, replog::LogAppender(storage.log()), storage.queues(), buckets_,
+        messaging(context, storage, replog::LogAppender(storage.log()), storage.queues(), buckets_,
                   std::move(ask_voter)) {}
 
  private:

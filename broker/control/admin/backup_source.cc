@@ -130,7 +130,7 @@ Result<const BackupSource::Snapshot*> BackupSource::take_snapshot() {
   const std::int64_t began_us = context_.clock.steady_us();
   if (began_us < next_snapshot_us_)
     return make_error(ErrorCode::kBusy, "a snapshot has just been taken");
-  storage.advance_state();
+  writer_.advance_state();
   // Frees the old snapshot first, because there may be no room for two.
   snapshot_.reset();
   auto body = storage.spool_state();

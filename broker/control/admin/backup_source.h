@@ -11,12 +11,14 @@
 #include "broker/control/context.h"
 #include "broker/messaging/tier/buckets.h"
 #include "io/spool.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
 class BackupSource {
  public:
-  BackupSource(BrokerContext& context, Buckets& buckets) : context_(context), buckets_(buckets) {}
+  BackupSource(BrokerContext& context, storage::StoreWriter& writer, Buckets& buckets)
+      : context_(context), writer_(writer), buckets_(buckets) {}
   ~BackupSource() { lifetime_.end(); }
 
   // The start of the log. Earlier files may still exist, but the state no longer refers to them.
@@ -47,6 +49,7 @@ class BackupSource {
   Result<void> check_range(LogPosition position, std::int64_t bytes) const;
 
   BrokerContext& context_;
+  storage::StoreWriter& writer_;
   Buckets& buckets_;
   std::optional<Snapshot> snapshot_;
   std::unique_ptr<runtime::Timer> forget_timer_;

@@ -77,26 +77,26 @@ void read_key_page(MessagingContext& context, const std::shared_ptr<KeySearch>& 
   };
   tier::MessageQuery query = search->query;
   if (!search->searches_bucket) query.max = 0;
-  read_matches(context, std::move(query), std::move(page.positions), wanted,
-               [&context, search, is_full, reached, last = page.last,
-                is_complete = page.complete](FoundMessages found) {
-                 if (is_full && found.records.empty() && !found.failure &&
-                     context.storage.index() != nullptr) {
-                   search->query.below = reached;
-                   const auto started = search_key_page(context, search);
-                   if (started) return;
-                   found.failure = started.error();
-                 }
-                 found.last = last;
-                 found.is_index_complete = is_complete;
-                 if (is_full && !found.next) found.next = reached;
-                 search->done(found);
-               });
+  read_matches(
+      context, std::move(query), std::move(page.positions), wanted,
+      [&context, search, is_full, reached, last = page.last,
+       is_complete = page.complete](FoundMessages found) {
+        if (is_full && found.records.empty() && !found.failure && context.storage.has_key_index()) {
+          search->query.below = reached;
+          const auto started = search_key_page(context, search);
+          if (started) return;
+          found.failure = started.error();
+        }
+        found.last = last;
+        found.is_index_complete = is_complete;
+        if (is_full && !found.next) found.next = reached;
+        search->done(found);
+      });
 }
 
 Result<void> search_key_page(MessagingContext& context, std::shared_ptr<KeySearch> search) {
   const tier::MessageQuery query = search->query;
-  return context.storage.index()->query_async(
+  return context.storage.query_keys(
       {query.topic, query.word, query.max, query.begin_ms, query.end_ms, query.below},
       [&context, search = std::move(search)](index::KeyQueryResult page) mutable {
         context.loop.post([&context, search = std::move(search), page = std::move(page)]() mutable {
@@ -137,7 +137,7 @@ void read_matches(MessagingContext& context, tier::MessageQuery query,
 Verdict find_by_key(MessagingContext& context, const index::KeyQuery& query,
                     std::function<bool(const protocol::RecordView&)> may_read, WhenFound done,
                     bool searches_bucket) {
-  if (context.storage.index() == nullptr) {
+  if (!context.storage.has_key_index()) {
     return refuse(ResponseCode::kSystemError, Cause::kSwitchedOff,
                   "the key index is not available");
   }

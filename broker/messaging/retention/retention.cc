@@ -47,7 +47,7 @@ void Retention::refuse_messages_if_full(double used_percent, std::string remedy)
               full ? "refusing" : "accepting", used_percent,
               context_.config.disk_space_warning_level_ratio);
   }
-  context_.storage.set_disk_full(full, std::move(remedy));
+  writer_.set_disk_full(full, std::move(remedy));
 }
 
 void Retention::run(bool at_any_hour) {
@@ -262,7 +262,7 @@ void Retention::trim_allowed(LogPosition allowed, const Round& round) {
 
 void Retention::trim(LogPosition keep) {
   kLog.info("log files before {} may be deleted disk_used={:.1f}", keep.v, disk_ratio() * 100);
-  context_.storage.propose_trim(keep, lifetime_.guard([this, keep](const Result<void>& done) {
+  writer_.propose_trim(keep, lifetime_.guard([this, keep](const Result<void>& done) {
     if (done) trimmed_to_ = keep;
     if (!done) kLog.warn("trimming the log was rejected: {}", done.error().message);
     end_round();

@@ -28,6 +28,7 @@
 #include "broker/messaging/retention/retention_rules.h"
 #include "broker/messaging/tier/tiering.h"
 #include "runtime/slices.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
@@ -42,9 +43,10 @@ class Retention final : private LifecycleListener {
     // because those messages can be read from the bucket.
     std::vector<RetentionHold*> leases;
   };
-  Retention(MessagingContext& context, Tiering& tiering, Holds holds)
+  Retention(MessagingContext& context, storage::StoreWriter& writer, Tiering& tiering, Holds holds)
       : LifecycleListener(context.lifecycle, Stage::kBackground),
         context_(context),
+        writer_(writer),
         tiering_(tiering),
         holds_(std::move(holds)) {}
 
@@ -105,6 +107,7 @@ class Retention final : private LifecycleListener {
   void end_round();
 
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
   Tiering& tiering_;
   const Holds holds_;
   bool is_early_round_due_ = false;

@@ -49,13 +49,14 @@ bool has_capacity_for_notes(std::string_view properties) {
 
 }  // namespace
 
-TimerDelivery::TimerDelivery(MessagingContext& context, MessageAppender& appender,
-                             Scheduler& scheduler)
+TimerDelivery::TimerDelivery(MessagingContext& context, storage::StoreWriter& writer,
+                             MessageAppender& appender, Scheduler& scheduler)
     : LifecycleListener(context.lifecycle, Stage::kTables),
       Source(scheduler),
       context_(context),
+      writer_(writer),
       appender_(appender),
-      window_(context.storage.timers()) {
+      window_(writer.timers()) {
   context_.storage.add_observer(*this);
 }
 
@@ -164,7 +165,7 @@ TimerDelivery::Wait TimerDelivery::wait_for_part() {
   const auto filled = window_.fill(context_.storage.state().timers());
   if (filled) return {kAtOnce};
   kLog.error("reading the timer index failed: {}", filled.error().message);
-  if (storage::rebuild_timer_index(context_.storage, context_.files, context_.config))
+  if (storage::rebuild_timer_index(writer_, context_.files, context_.config))
     window_.begin(newest_.out_ms);
   return {kRetryTimersAfter};
 }
@@ -443,7 +444,7 @@ bool TimerDelivery::write_again(TimerEntry timer, std::string_view bytes) {
 // Returns the first `max` pending timers in log order. The timer topic's consume queue cannot be
 // used for this: entries that Apache RocketMQ wrote lack the delivery time.
 Result<std::map<LogPosition, TimerEntry>> TimerDelivery::first_waiting(std::size_t max) const {
-  storage::TimerIndex& index = context_.storage.timers();
+  storage::TimerIndex& index = writer_.timers();
   std::map<LogPosition, TimerEntry> first;
   std::array<TimerEntry, 256> entries;
   for (auto slot = index.slot_from(0); slot;

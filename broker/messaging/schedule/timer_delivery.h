@@ -26,6 +26,7 @@
 #include "broker/messaging/schedule/timer_window.h"
 #include "replog/commit_queue.h"
 #include "storage/real_target.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
@@ -41,7 +42,8 @@ class TimerDelivery final : private LifecycleListener,
                             private storage::CommitObserver,
                             public RetentionHold {
  public:
-  TimerDelivery(MessagingContext& context, MessageAppender& appender, Scheduler& scheduler);
+  TimerDelivery(MessagingContext& context, storage::StoreWriter& writer, MessageAppender& appender,
+                Scheduler& scheduler);
   ~TimerDelivery() override;
 
   // Returns the property TIMER_OUT_MS for a message that is due when StoreTime::passed_ms()
@@ -118,6 +120,7 @@ class TimerDelivery final : private LifecycleListener,
   bool write_again(storage::TimerEntry timer, std::string_view bytes);
 
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
   MessageAppender& appender_;
   TimerWindow window_;
   // newest_ is the last timer delivered. Pending timers below moved_below_ have been relocated.

@@ -90,7 +90,7 @@ void TimerDelivery::recall(std::string_view topic, std::string_view text, WhenRe
   const auto appended = append(message, out_ms);
   if (!appended) return done(std::unexpected(put_failure(appended.error())));
   if (deduplicates) {
-    context_.storage.dedup().window().add(
+    writer_.dedup().window().add(
         storage::DedupEntry::of(digest, appended->position, appended->store_ms));
   }
   appender_.when_committed(appended->end,

@@ -149,17 +149,19 @@ storage::RealTarget sent_to(const protocol::RecordView& record) {
   return waits ? storage::real_target(record.properties).value_or(stored_in) : stored_in;
 }
 
-Deduplicator::Deduplicator(MessagingContext& context, Transactions& transactions)
+Deduplicator::Deduplicator(MessagingContext& context, storage::StoreWriter& writer,
+                           Transactions& transactions)
     : context_(context),
+      writer_(writer),
       transactions_(transactions),
       timer_(context.loop.every(kWindowExpiryPeriod, [this] { expire(); })) {}
 
 void Deduplicator::prefetch(const MessageDigest& digest) const {
-  context_.storage.dedup().window().prefetch(digest.value);
+  writer_.dedup().window().prefetch(digest.value);
 }
 
 bool Deduplicator::has_candidates(const MessageDigest& digest) {
-  auto& window = context_.storage.dedup().window();
+  auto& window = writer_.dedup().window();
   window.find(digest.value, candidates_);
   if (digest.of_everything != digest.value) {
     std::vector<LogPosition> more;
@@ -249,7 +251,7 @@ bool Deduplicator::still_counts(std::string_view topic,
 }
 
 void Deduplicator::add(const MessageDigest& digest, const Appended& appended) {
-  context_.storage.dedup().window().add(
+  writer_.dedup().window().add(
       storage::DedupEntry::of(digest.value, appended.position, appended.store_ms));
 }
 
@@ -261,7 +263,7 @@ std::int64_t Deduplicator::store_time_ms() const {
 }
 
 std::int64_t Deduplicator::real_window_ms() const {
-  storage::DedupIndex& index = context_.storage.dedup();
+  storage::DedupIndex& index = writer_.dedup();
   const std::int64_t configured_ms = 1000 * context_.config.dedup_window_s;
   if (index.window().size() < index.window().capacity()) return configured_ms;
   return std::clamp<std::int64_t>(index.age_ms(*index.window().oldest(), store_time_ms()), 0,
@@ -272,7 +274,7 @@ void Deduplicator::expire() {
   std::erase_if(missing_since_us_, [this](const auto& missing) {
     return context_.clock.steady_us() - missing.second > kOriginalRetryUs;
   });
-  storage::DedupIndex& index = context_.storage.dedup();
+  storage::DedupIndex& index = writer_.dedup();
   if (index.window().size() > 0) index.expire(store_time_ms());
 }
 

@@ -15,6 +15,7 @@
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/batch.h"
 #include "storage/real_target.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
@@ -45,7 +46,7 @@ struct OriginalMessage {
 
 class Deduplicator {
  public:
-  Deduplicator(MessagingContext& context, Transactions& transactions);
+  Deduplicator(MessagingContext& context, storage::StoreWriter& writer, Transactions& transactions);
 
   // Starts loading the digest's hash table slot into the CPU cache, to speed up a later find().
   void prefetch(const MessageDigest& digest) const;
@@ -70,6 +71,7 @@ class Deduplicator {
   void expire();
 
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
   Transactions& transactions_;
   std::vector<LogPosition> candidates_;
   // For each record that is being loaded: when it was first found not to be in memory.

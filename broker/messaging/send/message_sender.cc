@@ -10,8 +10,9 @@
 
 namespace gantry::broker {
 
-MessageSender::MessageSender(MessagingContext& context, MessageAppender& appender, Quotas& quotas,
-                             GroupResolver& groups, const LockService& locks, TimerDelivery& timers,
+MessageSender::MessageSender(MessagingContext& context, storage::StoreWriter& writer,
+                             MessageAppender& appender, Quotas& quotas, GroupResolver& groups,
+                             const LockService& locks, TimerDelivery& timers,
                              Transactions& transactions)
     : context_(context),
       appender_(appender),
@@ -19,7 +20,7 @@ MessageSender::MessageSender(MessagingContext& context, MessageAppender& appende
       groups_(groups),
       timers_(timers),
       topics_(context, quotas.creations),
-      deduplicator_(context, transactions),
+      deduplicator_(context, writer, transactions),
       settings_(std::make_shared<SharedSendSettings>(std::random_device{}())),
       planner_(context, quotas, groups, locks, timers, deduplicator_, *settings_) {}
 

@@ -62,9 +62,9 @@ struct SentView {
 
 class MessageSender {
  public:
-  MessageSender(MessagingContext& context, MessageAppender& appender, Quotas& quotas,
-                GroupResolver& groups, const LockService& locks, TimerDelivery& timers,
-                Transactions& transactions);
+  MessageSender(MessagingContext& context, storage::StoreWriter& writer, MessageAppender& appender,
+                Quotas& quotas, GroupResolver& groups, const LockService& locks,
+                TimerDelivery& timers, Transactions& transactions);
 
   // A refused send stores and creates nothing.
   std::expected<Sent, SendRefusal> send(const SendRequest& send);

@@ -15,7 +15,7 @@ LogPosition upload_start(storage::StoreView& storage) {
                   std::min(storage.state().trim_position(), storage.log().begin()));
 }
 
-Result<void> recreate_lost_files(storage::StoreView& storage) {
+Result<void> recreate_lost_files(storage::StoreWriter& storage) {
   const replog::Log& log = storage.log();
   while (storage.state().tier().is_enabled() && upload_start(storage) < log.begin()) {
     if (const auto made = storage.prepend_log_file(); !made) {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "storage/store_view.h"
+#include "storage/store_writer.h"
 #include "tier/log_upload.h"
 
 namespace gantry::broker {
@@ -15,7 +15,7 @@ namespace gantry::broker {
 LogPosition upload_start(storage::StoreView& storage);
 // Log files can be lost before their upload. Recreates them filled with zeros, and requests their
 // repair. Blocks on disk I/O. Leader only.
-Result<void> recreate_lost_files(storage::StoreView& storage);
+Result<void> recreate_lost_files(storage::StoreWriter& storage);
 // Whether the next upload must wait for a repair, or for an operator to accept a loss.
 bool upload_awaits_repair(storage::StoreView& storage);
 // Requests a repair of the damage that an upload has found. `seen_at` is where the log ended when

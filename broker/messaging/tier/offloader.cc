@@ -238,7 +238,7 @@ bool Offloader::replace_missing() {
 
 void Offloader::upload(const state::Segment* replaced) {
   storage::StoreView& storage = context_.storage;
-  if (upload_start(storage) < storage.log().begin()) return finish(recreate_lost_files(storage));
+  if (upload_start(storage) < storage.log().begin()) return finish(recreate_lost_files(writer_));
   tier::LogUpload planned = plan_upload();
   Change change{.kind = Change::Kind::kAdd, .position = catalog().offloaded_end()};
   if (replaced != nullptr) {

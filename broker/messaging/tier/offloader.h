@@ -17,6 +17,7 @@
 #include "broker/messaging/tier/prefix_heartbeat.h"
 #include "broker/messaging/tier/recovery_schedule.h"
 #include "broker/messaging/tier/staged_upload.h"
+#include "storage/store_writer.h"
 #include "tier/log_upload.h"
 #include "tier/ownership.h"
 
@@ -34,8 +35,9 @@ class Offloader {
     // Opens the folder of a lineage's recovery points.
     std::function<std::unique_ptr<bucket::Bucket>(const std::string&)> open_points;
   };
-  Offloader(MessagingContext& context, bucket::Bucket& bucket, Collaborators with)
-      : context_(context), bucket_(bucket), with_(std::move(with)) {}
+  Offloader(MessagingContext& context, storage::StoreWriter& writer, bucket::Bucket& bucket,
+            Collaborators with)
+      : context_(context), writer_(writer), bucket_(bucket), with_(std::move(with)) {}
 
   // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
@@ -101,6 +103,7 @@ class Offloader {
   void finish(const Result<void>& outcome);
 
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
   bucket::Bucket& bucket_;
   const Collaborators with_;
   std::stop_token term_end_;

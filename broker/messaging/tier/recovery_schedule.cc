@@ -185,7 +185,7 @@ void RecoverySchedule::write(Writer::Source source) {
   manifest.term = storage.log().term().v;
   manifest.membership = storage.raft().membership().encode();
   manifest.set_terms(storage::terms_to_store(storage));
-  storage.advance_state();
+  store_.advance_state();
   oldest_end_ = std::min(oldest_end_, end);
   const auto encoder =
       std::make_shared<state::StateEncoder>(storage.state(), storage.state().applied());

@@ -9,15 +9,17 @@
 #include "protocol/tier_status.h"
 #include "runtime/slices.h"
 #include "storage/pending_begin.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
 class RecoverySchedule {
  public:
   // `open` returns the bucket folder for this broker set's recovery points.
-  RecoverySchedule(MessagingContext& context, const SharedSettings& settings,
+  RecoverySchedule(MessagingContext& context, storage::StoreWriter& store,
+                   const SharedSettings& settings,
                    std::function<std::unique_ptr<bucket::Bucket>()> open)
-      : context_(context), settings_(settings), open_(std::move(open)) {}
+      : context_(context), store_(store), settings_(settings), open_(std::move(open)) {}
 
   // The caller signals `term_end` when this member stops leading.
   void begin_term(std::stop_token term_end);
@@ -49,6 +51,7 @@ class RecoverySchedule {
   void run(Work work, Then then);
 
   MessagingContext& context_;
+  storage::StoreWriter& store_;
   const SharedSettings& settings_;
   const std::function<std::unique_ptr<bucket::Bucket>()> open_;
   std::stop_token term_end_;

@@ -25,19 +25,20 @@ int Tiering::threads() {
                           tier::ParallelPuts::kThreads + kWorkers + kResolvers);
 }
 
-Tiering::Tiering(MessagingContext& context, Buckets& buckets, SharedSettings::AskVoter ask_voter,
-                 std::function<void()> on_uploaded)
+Tiering::Tiering(MessagingContext& context, storage::StoreWriter& writer, Buckets& buckets,
+                 SharedSettings::AskVoter ask_voter, std::function<void()> on_uploaded)
     : LifecycleListener(context.lifecycle, Stage::kBackground),
       context_(context),
+      writer_(writer),
       buckets_(buckets),
       settings_(context, std::move(ask_voter)),
-      offloader_(context, *buckets.writes,
+      offloader_(context, writer, *buckets.writes,
                  {settings_, prefix_, recovery_, buckets.staged, std::move(on_uploaded),
                   std::bind_front(&Tiering::open_points, this)}) {}
 
 void Tiering::on_leading(Term /*term*/) {
   if (context_.config.tier_place.empty() && !context_.storage.state().tier().is_enabled()) return;
-  ignore_result(recreate_lost_files(context_.storage), "the next upload tries again");
+  ignore_result(recreate_lost_files(writer_), "the next upload tries again");
   term_end_ = {};
   prefix_.begin_term(term_end_.get_token());
   offloader_.begin_term(term_end_.get_token());

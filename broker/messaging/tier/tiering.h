@@ -12,6 +12,7 @@
 #include "broker/messaging/tier/recovery_schedule.h"
 #include "broker/messaging/tier/segment_audit.h"
 #include "protocol/tier_status.h"
+#include "storage/store_writer.h"
 
 namespace gantry::broker {
 
@@ -19,8 +20,8 @@ class Tiering final : private LifecycleListener {
  public:
   static int threads();
 
-  Tiering(MessagingContext& context, Buckets& buckets, SharedSettings::AskVoter ask_voter,
-          std::function<void()> on_uploaded);
+  Tiering(MessagingContext& context, storage::StoreWriter& writer, Buckets& buckets,
+          SharedSettings::AskVoter ask_voter, std::function<void()> on_uploaded);
   ~Tiering() override { on_stopping(); }
 
   void collect() { offloader_.collect(); }
@@ -49,11 +50,12 @@ class Tiering final : private LifecycleListener {
   void step();
 
   MessagingContext& context_;
+  storage::StoreWriter& writer_;
   Buckets& buckets_;
   std::stop_source term_end_;
   SharedSettings settings_;
   PrefixHeartbeat prefix_{context_, *buckets_.reads};
-  RecoverySchedule recovery_{context_, settings_, [this] {
+  RecoverySchedule recovery_{context_, writer_, settings_, [this] {
                                return open_points(claim_of(context_.storage).lineages.back());
                              }};
   Offloader offloader_;

@@ -40,7 +40,7 @@ struct Member::Running {
   broker::BrokerEnvironment environment{};
   config::BrokerConfig config{};
   broker::Security security{};
-  storage::StoreView* storage = nullptr;
+  storage::StoreWriter* storage = nullptr;
   broker::MembershipManager* members = nullptr;
   const broker::Site* site = nullptr;
   std::unique_ptr<broker::RunningBroker> serving{};
@@ -95,24 +95,23 @@ void Member::start() {
   disk->cold = [] { return world().one_in(3); };
   process_of(own.shard).loop.delays = {.slow_worker_us = 200'000,
                                        .slow_one_in = dice_for("disks").pick({0, 200})};
-  own.serving = or_unavailable(
-      broker::RunningBroker::start({.config = own.config,
-                                    .environment = own.environment,
-                                    .security = own.security,
-                                    .shard = own.shard,
-                                    .http_port = 5557,
-                                    .attach =
-                                        [this, &own](const broker::MetricSources& shown,
-                                                     const broker::ReplicationSources& sources) {
-                                          own.storage = &sources.context.storage;
-                                          own.members = &sources.members;
-                                          own.site = &shown.site;
-                                          if (has(kHistory))
-                                            own.storage->add_observer(cluster_.history);
-                                        },
-                                    .detach = [] {},
-                                    .on_serving = [] {},
-                                    .supported_level = feature_level}));
+  own.serving = or_unavailable(broker::RunningBroker::start(
+      {.config = own.config,
+       .environment = own.environment,
+       .security = own.security,
+       .shard = own.shard,
+       .http_port = 5557,
+       .attach =
+           [this, &own](const broker::MetricSources& shown,
+                        const broker::ReplicationSources& sources) {
+             own.storage = static_cast<storage::StoreWriter*>(&sources.context.storage);
+             own.members = &sources.members;
+             own.site = &shown.site;
+             if (has(kHistory)) own.storage->add_observer(cluster_.history);
+           },
+       .detach = [] {},
+       .on_serving = [] {},
+       .supported_level = feature_level}));
 }
 
 void Member::stop() {
@@ -188,7 +187,7 @@ void Member::corrupt_queue(const std::string& topic) {
 
 std::int64_t Member::committed() const { return process_->storage->log().committed().v; }
 
-storage::StoreView& Member::storage() const { return *process_->storage; }
+storage::StoreWriter& Member::storage() const { return *process_->storage; }
 
 const protocol::SiteMember& Member::site_status() const { return process_->site->own(); }
 
@@ -222,7 +221,7 @@ void BrokerSet::await_health() {
     violate("availability", name + " has no leader");
   const std::int64_t committed = leader()->committed();
   for (const Member& member : members) {
-    storage::StoreView& storage = *member.process_->storage;
+    storage::StoreWriter& storage = *member.process_->storage;
     const auto is_whole = [&] {
       return member.committed() >= committed && !storage.replica().core().recovering() &&
              !storage.raft().is_standby() && storage.state().tier().is_enabled() == has(kTiering);

@@ -7,7 +7,7 @@
 
 #include "protocol/sites.h"
 #include "sim/power_cut_file_system.h"
-#include "storage/store_view.h"
+#include "storage/store_writer.h"
 #include "tests/sim/features/platform/fiber.h"
 #include "tests/sim/features/run.h"
 #include "tests/sim/features/servers/recorded_history.h"
@@ -37,7 +37,7 @@ class Member {
   void corrupt_queue(const std::string& topic);
   // Of a running member.
   std::int64_t committed() const;
-  storage::StoreView& storage() const;
+  storage::StoreWriter& storage() const;
   const protocol::SiteMember& site_status() const;
 
   const int number;
