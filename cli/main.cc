@@ -21,7 +21,7 @@
 
 namespace {
 
-// Stdin that ends when the user wants to stop, although nothing more comes.
+// A stdin buffer that reports end of file when the user stops the command, even while it waits.
 class StoppableInput final : public std::streambuf {
  public:
   explicit StoppableInput(int stop_fd) : stop_fd_(stop_fd) {}
@@ -43,9 +43,8 @@ class StoppableInput final : public std::streambuf {
   std::array<char, 65536> buffer_{};
 };
 
-// The end of the terminal (SIGHUP) is a reason to stop like any other. The first signal asks the
-// command to come to an end, the second one does not ask. Detached: it waits for as long as the
-// process lives.
+// A closed terminal (SIGHUP) stops the command like the other signals. The first signal requests a
+// graceful stop, and the second ends the process. The thread is detached and lives until exit.
 void watch_signals(const sigset_t& set, std::stop_source stop, int stop_fd) {
   std::thread([set, stop, stop_fd]() mutable {
     const int asked = gantry::process::wait_for_signal(set);

@@ -97,7 +97,7 @@ void add_help_command(Command tool, Context& context) {
       "  gantry help\n"
       "  gantry help topic create\n",
       [tool, words, &context] {
-        tool.app().clear();  // or the tool's help would be that of the parsed command, `help`
+        tool.app().clear();  // otherwise the parser would print the help of `help` itself
         return print_help(tool, *words, context.env.out);
       });
   help.add_option("command", *words, "Name of the command");
@@ -186,7 +186,7 @@ void report_usage(Context& context, Command tool, const CLI::ParseError& error) 
   const Failure failure =
       (unrecognised ? diagnose_usage(tool) : std::nullopt)
           .value_or(bad_usage(error.what(), "Run with --help for more information.").error());
-  // Not report(): a GTY number in the user's words must not pass for the cause.
+  // Avoid report(), which could mistake a GTY number in the user's input for the cause.
   print_error(context, ExitCode::kUsage, Cause::kBadUsage,
               failure.message + " [" + number_of(Cause::kBadUsage) + "]", failure.hint);
 }

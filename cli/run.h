@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The whole tool but its process: parses the command line, runs the command, reports a failure.
+// The whole tool except main(): parses the command line, runs the command and reports a failure.
 #pragma once
 
 #include <string>
@@ -11,10 +11,10 @@ namespace gantry::cli {
 
 class Context;
 
-// `arguments` without the program's name. Returns the exit code.
+// `arguments` excludes the program's name. Returns the exit code.
 int run(const std::vector<std::string>& arguments, Environment& environment);
-// The same for the cluster and the user of a command that is running. It reads no profile, and
-// reports errors as text. Any thread.
+// Like run(), but with the cluster and the user of the running command `parent`. It reads no
+// profile, and reports errors as text. Any thread.
 int run_within(const Context& parent, const std::vector<std::string>& arguments,
                Environment& environment);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What users may do. Each broker set has its own rules, so a command goes to all of them.
+// gantry acl. Each broker set has its own rules, so a command is sent to all of them.
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
@@ -34,7 +34,7 @@ Outcome list_rules(Context& context, const std::string& user) {
   const auto masters = GANTRY_TRY(context.masters());
   Json list = Json::array();
   Table table({{"USER"}, {"DECISION"}, {"ACTIONS"}, {"RESOURCE"}, {"FROM"}, {"POLICY"}});
-  std::set<std::vector<std::string>> shown;  // broker sets usually have the same
+  std::set<std::vector<std::string>> shown;  // broker sets usually have the same rules
   for (const BrokerNode& node : masters) {
     const auto acls = context.broker(node.address).rules();
     if (!acls) return fail(acls.error());
@@ -71,7 +71,8 @@ struct NewRule {
   std::vector<std::string> sources;
 };
 
-// Empty: there is none, or the rules may not be listed.
+// Describes the user's existing rule for the resource. Empty if there is none, or if the rules
+// cannot be listed.
 std::string describe_rule(client::Broker& broker, const NewRule& wanted) {
   for (const AclInfo& acl : broker.rules().value_or(std::vector<AclInfo>())) {
     for (const AclPolicyInfo& policy : acl.policies) {
@@ -171,7 +172,7 @@ Outcome import_users(Context& context, const std::string& path, const BrokerFilt
                 is_missing ? Cause::kNotFound : Cause::kBadValue,
                 fmt::format("{}: {}", path, acl.error().message));
   }
-  // Before anything is made: a second import would leave a user without its rules.
+  // Validate first: repeating a failed import would leave a user without its rules.
   for (const ImportedUsers::Account& account : acl->accounts) {
     if (account.acl.policies.empty()) continue;
     if (const auto rules = access::rules_of(account.acl); !rules) {

@@ -12,10 +12,10 @@ namespace gantry::cli {
 struct ImportedUsers {
   struct Account {
     protocol::UserInfo user;
-    protocol::AclInfo acl;  // without policies: none
+    protocol::AclInfo acl;  // has no policies if the user has no ACL
   };
   std::vector<Account> accounts;
-  std::vector<std::string> left_out;  // what has no counterpart, as sentences
+  std::vector<std::string> left_out;  // one sentence per setting that has no counterpart
 };
 
 }  // namespace gantry::cli

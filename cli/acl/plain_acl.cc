@@ -38,7 +38,7 @@ access::Actions actions_of(std::string_view permission, int line, Warnings& warn
   return 0;
 }
 
-// As StringUtils.split(): without empty parts.
+// Omits empty parts, like StringUtils.split().
 std::vector<std::string_view> parts_of(std::string_view entry) {
   std::vector<std::string_view> parts;
   while (!entry.empty()) {
@@ -56,7 +56,7 @@ bool can_be_name(std::string_view name) {
   });
 }
 
-// The last entry for a name counts. A group's retry topic stands for the group.
+// The last entry for a name wins. A group's retry topic stands for the group.
 Result<void> add_grants(const std::vector<PlainAclText>& entries, bool of_groups,
                         PlainGrants& grants, Warnings& warnings) {
   for (const auto& [entry, line] : entries) {
@@ -132,7 +132,7 @@ Result<ImportedUsers::Account> account_of(const PlainAclAccount& plain, Warnings
   account.user.username = plain.access_key;
   account.user.password = plain.secret_key;
   account.acl.subject = "User:" + plain.access_key;
-  // RocketMQ binds an administrator by its permissions as soon as it has a single entry.
+  // RocketMQ applies an administrator's permissions as soon as it has a single entry.
   const bool is_super = plain.admin && plain.topic_perms.empty() && plain.group_perms.empty();
   account.user.type = is_super ? "Super" : "Normal";
   if (plain.has_white_list) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// plain_acl.yml, the users and permissions of RocketMQ's first access control (ACL 1.0), as users
-// and rules of today's.
+// Converts plain_acl.yml, the file of RocketMQ's first access control (ACL 1.0), into the users and
+// rules of ACL 2.0.
 #pragma once
 
 #include <string_view>

@@ -74,7 +74,8 @@ std::optional<bool> yaml_bool(std::string_view text) {
   return parse_bool(text);
 }
 
-// YAML reads it as a number that Java writes differently: 01234567, 0xC0FFEE, 1_000_000, 12e3456.
+// Whether YAML reads `text` as a number that Java prints differently: 01234567, 0xC0FFEE,
+// 1_000_000, 12e3456.
 bool changes_as_number(std::string_view text) {
   const auto has_only = [&](std::size_t from, std::string_view characters) {
     return text.size() > from && text.find_first_not_of(characters, from) == text.npos;

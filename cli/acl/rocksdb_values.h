@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a small RocksDB with RocksDB's own tool, ldb. Its library is as large as this whole
+// Reads a small RocksDB with RocksDB's own tool, ldb. The RocksDB library is as large as this whole
 // program, and would be needed only once.
 #pragma once
 

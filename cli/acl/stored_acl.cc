@@ -13,7 +13,7 @@
 namespace gantry::cli {
 namespace {
 
-// Reads one stored value, and remembers the first field that is wrong.
+// Reads one stored value, and remembers the first invalid field.
 class StoredValue {
  public:
   protocol::UserInfo user(const nlohmann::json& stored) {

@@ -11,8 +11,8 @@
 
 namespace gantry::cli {
 
-// One value that cannot be read fails the whole: a missing rule might have denied something. The
-// error names the user, and never contains a password.
+// Fails if any value is unreadable, because a missing rule might have denied something. The error
+// names the user, and never contains a password.
 Result<ImportedUsers> parse_stored_acl(std::span<const std::string> users,
                                        std::span<const std::string> acls);
 

@@ -35,14 +35,14 @@ struct BackupOptions {
   std::string place, member;
   BrokerFilter sets;
   bool accepts_damage = false;
-  std::string name;  // in a series
+  std::string name;  // the backup's name in a series
   int keep = 0;      // 0: nothing is deleted
   std::vector<std::string> required;
   bool lists = false, verifies = false, is_local_only = false;
   std::string tier_place;
 };
 
-// A follower that has all that the leader has committed by now; or else the leader.
+// Returns a follower that has everything the leader has committed so far, or else the leader.
 Result<std::string> choose_member(Context& context, const std::vector<BrokerNode>& members) {
   const auto extent_of = [&](const BrokerNode& member) {
     return backup::Source(context.connections(), member.address, pause_of(context)).extent();
@@ -108,7 +108,7 @@ Result<backup::BackedUp> back_up_set(Context& context, const BackupOptions& opti
 
 using SetMembers = std::map<std::string, std::vector<BrokerNode>>;
 
-// Goes on after a failure, so that as many sets as possible are saved.
+// Continues after a failure, so that as many sets as possible are saved.
 Outcome back_up_sets(Context& context, const BackupOptions& options, const std::string& name,
                      const SetMembers& sets, backup::Series::Saved& saved) {
   Outcome outcome;
@@ -140,7 +140,7 @@ Outcome back_up_in_series(Context& context, const BackupOptions& options, const 
     if (const auto ended = series.complete(name, saved, context.env.clock.wall_ms()); !ended)
       return backup_failure(ended.error());
   }
-  // A run that fails deletes only what earlier interrupted runs have left.
+  // A failed run deletes only the leftovers of earlier interrupted runs.
   const auto pruned =
       series.prune(name, saved, done ? static_cast<std::size_t>(options.keep) : 0, now_ms);
   if (!done) return done;

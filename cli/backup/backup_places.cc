@@ -50,7 +50,7 @@ Result<std::unique_ptr<backup::Archive>> open_tier_place(const Context& context,
                               "AWS_CA_BUNDLE"};
   const bool is_separate =
       std::ranges::any_of(kSigns, [&](const char* name) { return own(name).has_value(); });
-  // The identity of a pod is injected without the prefix.
+  // The variables of a pod's identity are injected without the prefix.
   const auto separate = [variable, own](const char* name) {
     const std::string_view text = name;
     const bool is_identity = text.contains("_ROLE_") || text.contains("_WEB_IDENTITY_") ||

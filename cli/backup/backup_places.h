@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What gantry backup and gantry restore share.
+// Helpers shared by gantry backup and gantry restore.
 #pragma once
 
 #include "backup/series.h"
@@ -13,13 +13,13 @@ backup::OnProgress shown_by(Progress& progress, const Context& context, const st
 backup::Series series_at(const Context& context, const std::string& place);
 Outcome backup_failure(const Error& error, const std::string& prefix = {});
 
-// The set's folder in a tierPlace. Variables with the prefix TIER_ give it a server and credentials
-// of its own.
+// Opens the set's folder in a tierPlace. Variables with the prefix TIER_ give it its own server and
+// credentials.
 Result<std::unique_ptr<backup::Archive>> open_tier_place(const Context& context,
                                                          const std::string& place,
                                                          const std::string& set);
-// The tierPlace that a backup without segments refers to: `given`, or else the one in the manifest
-// if it can be read from here. Null: there is neither.
+// Opens the tierPlace that a backup without segments refers to: `given`, or else the manifest's if
+// it is readable from here. Returns null if there is neither.
 Result<std::unique_ptr<backup::Archive>> open_referred_tier(const Context& context,
                                                             const std::string& given,
                                                             const backup::Manifest& manifest,

@@ -10,11 +10,11 @@ namespace gantry::cli {
 struct ChosenPoint {
   std::string lineage;
   backup::RecoveryPoint point;
-  std::vector<std::string> owners;  // the former ones, then the present one
+  std::vector<std::string> owners;  // former owners first, the current one last
 };
 
-// The newest one that was made by `until_ms`: of `lineage` if that is given, or else of the
-// prefix's owner or its predecessors. It warns of newer points of other lineages.
+// Returns the newest point made by `until_ms`. It belongs to `lineage` if that is given, or else to
+// the prefix's owner or its predecessors. Warns about newer points of other lineages.
 Result<ChosenPoint> find_recovery_point(Context& context, backup::Archive& of_set,
                                         const std::string& set, const std::string& lineage,
                                         std::int64_t until_ms);

@@ -22,7 +22,7 @@ namespace {
 
 struct RestoreOptions {
   std::string place, set, store, raft_address;
-  std::string name;  // in a series
+  std::string name;  // the backup's name in a series
   std::vector<std::string> required;
   bool keeps_existing = false;
   bool is_tier = false;  // the place is a tierPlace
@@ -31,7 +31,7 @@ struct RestoreOptions {
   bool is_local_only = false, accepts_damage = false;
 };
 
-// The folder with the archives of the backup that is asked for.
+// Returns the folder that holds the archives of the requested backup.
 Result<std::string> place_to_restore(Context& context, const RestoreOptions& options) {
   if (options.name.empty()) return options.place;
   const backup::Series series = series_at(context, options.place);
@@ -116,7 +116,7 @@ Result<void> restore_backup(Context& context, const RestoreOptions& options,
   return restore_manifest(context, options, archive, manifest, std::move(wanted));
 }
 
-// A running original may delete the chosen point meanwhile. Then it has a newer one.
+// If the original is still running, it may replace the chosen point with a newer one meanwhile.
 Result<void> restore_point(Context& context, const RestoreOptions& options, backup::Archive& of_set,
                            std::int64_t until_ms) {
   constexpr int kAttempts = 5;

@@ -37,7 +37,7 @@ Result<BackupNames> find_backups(Context& context, const BackupsToVerify& wanted
   const auto root = bucket::open_place(
       wanted.place, {.variables = context.env.variable, .pause = pause_of(context)});
   const auto objects = GANTRY_TRY(root ? (*root)->list("") : std::unexpected(root.error()));
-  // Pieces without a manifest are a damaged backup too.
+  // Pieces without a manifest also count as a damaged backup.
   for (const auto& [name, bytes] : objects) {
     const std::string set = name.substr(0, name.find('/')), rest = name.substr(set.size());
     if (set != "catalog" && std::ranges::count(name, '/') == 1 &&

@@ -8,9 +8,9 @@ namespace gantry::cli {
 
 struct BackupsToVerify {
   std::string place;
-  std::string name;  // empty: all, with the unnamed one
+  std::string name;  // empty for all backups, including the unnamed one
   std::string tier_place;
-  std::vector<std::string> sets;  // empty: all
+  std::vector<std::string> sets;  // empty for all sets
 };
 Outcome verify_backups(Context& context, const BackupsToVerify& wanted);
 

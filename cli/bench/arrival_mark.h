@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A property that tells when a message of this run was sent, on the clock of this process.
+// A message property that records when this run sent the message, by this process's clock.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,7 @@ inline std::string arrival_mark(std::string_view prefix,
   return std::string(prefix) + std::to_string(us);
 }
 
-// How long ago that was; nullopt for messages of others.
+// Returns the time since the message was sent, or nullopt if this run did not send it.
 inline std::optional<std::chrono::microseconds> since_mark(
     std::string_view prefix, std::string_view mark, std::chrono::steady_clock::time_point now) {
   if (!mark.starts_with(prefix)) return std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a benchmark run has measured, second by second and in total, as text and as JSON.
+// The results of a benchmark run, per second and in total, as text and as JSON.
 #pragma once
 
 #include <chrono>
@@ -14,14 +14,14 @@ namespace gantry::cli {
 
 class BenchReport {
  public:
-  // `verb`: "sent", "received". Seconds are shown on stderr when a person watches or `progress`.
+  // `verb` is "sent" or "received". Per-second results go to stderr on a terminal or if `progress`.
   BenchReport(Context& context, std::string verb, bool progress);
 
-  // Starts the measured time, forgetting what came before (a warm-up).
+  // Starts the measurement and discards earlier results (the warm-up).
   void begin();
-  // What came since the last call.
+  // Adds the statistics collected since the last call.
   void add(const LoadStats& stats);
-  // Ends the measured time.
+  // Ends the measurement.
   void end();
 
   bool failed_only() const { return total_.messages == 0 && total_.errors > 0; }
@@ -29,12 +29,12 @@ class BenchReport {
   double seconds() const;
   std::string text() const;
   nlohmann::ordered_json json() const;
-  // A Failure when requests have failed.
+  // Returns a Failure if any request has failed.
   Outcome outcome() const;
 
  private:
   using Time = std::chrono::steady_clock::time_point;
-  // Of one second, small enough to keep for hours.
+  // One second's latencies, small enough to keep for hours.
   struct Latency {
     std::chrono::microseconds p50{0}, p99{0}, max{0};
   };

@@ -29,7 +29,7 @@ using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds kDefaultDuration{10};
 
-// How long the run may last: as asked for, without end when a count ends it.
+// Returns when the run must end. A run that is limited only by a count gets 24 hours.
 steady_clock::time_point deadline(const BenchOptions& options, steady_clock::time_point begin) {
   if (options.duration.count() > 0) return begin + options.duration;
   if (options.count > 0) return begin + std::chrono::hours(24);
@@ -38,7 +38,7 @@ steady_clock::time_point deadline(const BenchOptions& options, steady_clock::tim
 
 using Queues = std::vector<client::QueueAddress>;
 
-// Those that `choose` finds in the topic's route; a Failure when there are none.
+// Returns the queues that `choose` finds in the topic's route. Fails if there are none.
 std::expected<Queues, Failure> queues_of(Context& context, const std::string& topic,
                                          decltype(client::writable_queues)& choose,
                                          std::string_view kind) {
@@ -76,7 +76,7 @@ std::expected<std::vector<std::pair<std::string, std::string>>, Failure> parse_p
     if (!property) return bad_usage(property.error().message);
     message.properties.push_back(std::move(*property));
   }
-  // What does not fit is better said before the first message.
+  // Reject invalid properties before the first message is sent.
   if (const auto text = client::property_text(message, "ID"); !text) {
     return bad_usage(text.error().message);
   }
@@ -103,8 +103,8 @@ std::expected<ProduceLoadOptions, Failure> produce_options(const Context& contex
   return load;
 }
 
-// Runs a load second by second until it is done or its time is over. `wait` waits for the load's
-// own end, `take` takes its counts.
+// Runs a load second by second until it finishes or its time is up. `wait` waits for the load to
+// finish, and `take` collects its statistics.
 template <class Wait, class Take>
 void run_seconds(Context& context, const BenchOptions& options, BenchReport& report, Wait&& wait,
                  Take&& take) {
@@ -120,7 +120,7 @@ void run_seconds(Context& context, const BenchOptions& options, BenchReport& rep
     const auto now = steady_clock::now();
     if (done || now >= end || context.env.stop.stop_requested()) return;
     report.add(take());
-    if (report.failed_only()) return;  // as with a wrong expression, which is refused for ever
+    if (report.failed_only()) return;  // e.g. an invalid expression, which is always rejected
   }
 }
 
@@ -134,7 +134,7 @@ Outcome finish(Context& context, const BenchReport& report) {
   return report.outcome();
 }
 
-// After failures the leader may be another one.
+// The leader may have changed after failures.
 void follow_route(Context& context, const std::set<std::string>& topics, const LoadStats& stats,
                   ProduceLoad& load) {
   if (stats.errors == 0) return;
@@ -179,7 +179,7 @@ ConsumeLoadOptions consume_options(const Context& context, const BenchOptions& o
   return load;
 }
 
-// Runs a load that ends by itself, or is cut off, and shows what it has done.
+// Runs a load until it finishes or its time is up, and prints the report.
 template <class Load>
 Outcome watch(Context& context, const BenchOptions& options, Load& load) {
   BenchReport report(context, "received", options.progress);
@@ -196,7 +196,7 @@ Outcome watch(Context& context, const BenchOptions& options, Load& load) {
 
 // --- both ---
 
-// `missing`: messages that were sent and have not arrived, those of the warm-up too.
+// `missing` counts the sent messages that have not arrived, including those of the warm-up.
 Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport& received,
                     std::int64_t missing) {
   if (context.options.json) {
@@ -212,7 +212,7 @@ Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport
               fmt::format("{} messages that were sent have not arrived", format_count(missing)));
 }
 
-// Sends while `consumer` waits. It must get each message `copies` times.
+// Sends while `consumer` waits. The consumer must receive each message `copies` times.
 template <class Consumer>
 Outcome exchange_messages(Context& context, const BenchOptions& options,
                           const std::set<std::string>& topics, const ProduceLoadOptions& sending,
@@ -326,7 +326,7 @@ Outcome bench_consume(Context& context, const BenchOptions& options) {
   const bool waits = options.duration.count() > 0 || options.count > 0;
   const auto queues = GANTRY_TRY(starts(context, options.topic, *place, !waits));
   BenchOptions bounded = options;
-  if (!waits) bounded.duration = std::chrono::days(1);  // the ends of the queues end it
+  if (!waits) bounded.duration = std::chrono::days(1);  // stops at the queues' ends
   ConsumeLoad load(consume_options(context, options), queues);
   return watch(context, bounded, load);
 }

@@ -16,7 +16,7 @@ inline constexpr const char* kBenchTopic = "BenchmarkTest";
 
 struct BenchOptions {
   std::string topic = kBenchTopic;
-  std::vector<std::string> topics;  // of `app`
+  std::vector<std::string> topics;  // for `app`
   std::string grpc;
   std::string size = "1k";
   std::string from = "earliest";
@@ -27,8 +27,8 @@ struct BenchOptions {
   int threads = 1;
   int groups = 2;
   int inflight = 32;
-  int batch = 32;      // of a pull
-  int send_batch = 1;  // of a send
+  int batch = 32;      // messages per pull
+  int send_batch = 1;  // messages per send
   std::int64_t count = 0;
   std::chrono::milliseconds duration{0}, warmup{0}, deliver_after{0};
   double rate = 0;

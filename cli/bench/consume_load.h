@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pulls messages as fast as they come and counts them. Runs on shards of its own; the main thread
-// starts it and takes the counts.
+// Pulls messages as fast as they arrive and counts them. Runs on its own shards; the main thread
+// starts it and collects the statistics.
 #pragma once
 
 #include <chrono>
@@ -22,10 +22,10 @@ struct ConsumeLoadOptions {
   net::ClientSecurity security{};
   client::PullOptions pull;
   int threads = 1;
-  int connections = 4;              // that share the queues
-  std::vector<std::string> groups;  // if any: instead, each has a push consumer of all queues
-  std::int64_t count = 0;           // done after that many messages; 0: no limit
-  std::string mark_prefix;          // not empty: measures end to end, see arrival_mark.h
+  int connections = 4;              // they share the queues
+  std::vector<std::string> groups;  // if set, one push consumer of all queues per group instead
+  std::int64_t count = 0;           // messages to receive; 0 for no limit
+  std::string mark_prefix;          // if set, measures end-to-end latency; see arrival_mark.h
 };
 
 class ConsumeLoad {
@@ -33,7 +33,7 @@ class ConsumeLoad {
   struct Start {
     client::QueueAddress queue;
     std::int64_t offset = 0;
-    std::optional<std::int64_t> stop_at;  // done when all queues have come here
+    std::optional<std::int64_t> stop_at;  // the load ends when all queues reach this offset
   };
 
   // `queues` must not be empty. Starts at once.
@@ -44,8 +44,8 @@ class ConsumeLoad {
 
   // Returns the statistics since the last call.
   LoadStats take_stats();
-  // Waits until `count` messages have come, or every queue is at its end; false at `until` or when
-  // stopped.
+  // Waits until `count` messages have arrived or every queue is at its end. Returns false if
+  // `until` passes or `stop` is requested first.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
   // Like wait_done(), for a count that was unknown at the start, such as the messages sent.
   bool wait_count(std::int64_t count, const std::stop_token& stop,

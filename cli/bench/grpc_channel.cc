@@ -163,7 +163,7 @@ void GrpcChannel::call(std::string_view method, std::string_view request, Done d
     calls_.emplace(static_cast<std::uint32_t>(stream), std::move(call));
     return;
   }
-  // The call fails with the connection. Until then it waits under a number that no stream has.
+  // The call fails with the connection. Until then it is stored under an unused stream id.
   calls_.emplace(calls_.empty() ? 1U << 31 : std::max(1U << 31, calls_.rbegin()->first + 1),
                  std::move(call));
   link_.close_soon({ErrorCode::kUnavailable, nghttp2_strerror(stream)});

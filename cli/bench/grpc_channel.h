@@ -28,8 +28,8 @@ struct GrpcEndpoint {
 
 class GrpcChannel final : private Link::Handler {
  public:
-  // Gets the response's messages, each with its gRPC prefix. Runs once, never inside call(), unless
-  // the channel is destroyed first.
+  // Receives the response's messages, each with its gRPC prefix. Runs once, never inside call().
+  // Does not run if the channel is destroyed first.
   using Done = std::move_only_function<void(const Result<std::string_view>& frames)>;
   // A stream stays open, and its first message is the response.
   enum class Kind : std::uint8_t { kCall, kStream };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts latencies in buckets that are at most 1.6 % wide, up to hours. Constant memory, a few
-// nanoseconds for each value. Plain value; not thread-safe.
+// Counts latencies of up to hours in buckets that are at most 1.6 % wide. Takes constant memory and
+// a few nanoseconds per value. Plain value; not thread-safe.
 #pragma once
 
 #include <array>
@@ -18,11 +18,11 @@ class LatencyHistogram {
   std::int64_t count() const { return count_; }
   std::chrono::microseconds mean() const;
   std::chrono::microseconds max() const { return std::chrono::microseconds(max_); }
-  // The value that `percent` of all values do not pass; 0 when there are none.
+  // Returns the value that `percent` of all values do not exceed, or 0 if there are none.
   std::chrono::microseconds percentile(double percent) const;
 
  private:
-  // 2^kLinearBits values each have a bucket of their own; from there on, each doubling is cut into
+  // The first 2^kLinearBits values have one bucket each. Above them, each doubling is divided into
   // 2^(kLinearBits - 1) buckets.
   static constexpr unsigned kLinearBits = 7;
   static constexpr unsigned kValueBits = 34;

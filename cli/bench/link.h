@@ -26,11 +26,12 @@ class Link final : private runtime::IterationHook {
   class Handler {
    public:
     virtual ~Handler() = default;
-    // Returns how many bytes it has used; the rest comes again. An error closes the connection.
+    // Returns the number of bytes consumed; the rest is passed again. An error closes the
+    // connection.
     virtual Result<std::size_t> on_input(std::span<char> bytes) = 0;
     // The last chance to add to this iteration's write.
     virtual void before_write(std::string& /*output*/) {}
-    // No expected response will come.
+    // The outstanding responses will not arrive.
     virtual void on_lost(const Error& error) = 0;
   };
 
@@ -69,7 +70,7 @@ class Link final : private runtime::IterationHook {
   const std::chrono::milliseconds timeout_;
   std::shared_ptr<net::Dialer> dialer_;
   std::shared_ptr<Open> open_;
-  std::string input_;  // the part that the handler has not used yet
+  std::string input_;  // input that the handler has not consumed yet
   std::string output_;
   bool awaits_room_ = false;
   int expected_ = 0;

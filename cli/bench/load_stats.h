@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a load generator has counted. Plain value.
+// The statistics of a load generator. Plain value.
 #pragma once
 
 #include <chrono>
@@ -19,10 +19,10 @@ struct ErrorKind {
 
 struct LoadStats {
   std::int64_t messages = 0;
-  std::int64_t bytes = 0;  // of bodies
+  std::int64_t bytes = 0;  // body bytes
   std::int64_t errors = 0;
   std::map<std::string, ErrorKind> error_kinds;  // the first few
-  LatencyHistogram latency;                      // of one request
+  LatencyHistogram latency;                      // per request
   LatencyHistogram end_to_end;                   // from sending to arrival, where measured
 
   void count_error(const std::string& text) {
@@ -62,7 +62,7 @@ struct LoadStats {
   }
 };
 
-// After a refusal or a lost connection, so that a generator does not turn into a storm.
+// The pause after a rejection or a lost connection, which prevents a retry storm.
 inline constexpr std::chrono::milliseconds kErrorPause{100};
 
 }  // namespace gantry::cli

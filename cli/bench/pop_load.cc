@@ -33,7 +33,7 @@ std::vector<BrokerAddress> brokers_of(const std::vector<client::QueueAddress>& q
 
 }  // namespace
 
-// One connection to one broker: takes messages, acknowledges them, and takes the next ones.
+// One connection to one broker. It pops messages, acknowledges them, and pops again.
 class PopLoad::Taker {
  public:
   Taker(runtime::Shard& shard, LoadStats& stats, const PopLoadOptions& options,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes messages by POP and acknowledges each of them, as fast as it goes. Runs on shards of its
-// own; the main thread starts it and takes the counts.
+// Pops and acknowledges messages as fast as possible. Runs on its own shards; the main thread
+// starts it and collects the statistics.
 #pragma once
 
 #include <chrono>
@@ -22,14 +22,14 @@ struct PopLoadOptions {
   std::string topic;
   client::PopOptions pop;
   int threads = 1;
-  int connections = 4;     // to each broker
-  std::int64_t count = 0;  // done after that many messages; 0: no limit
+  int connections = 4;     // per broker
+  std::int64_t count = 0;  // messages to acknowledge; 0 for no limit
   std::chrono::milliseconds timeout{5000};
 };
 
 class PopLoad {
  public:
-  // `queues`: those of the topic, at least one. Starts at once.
+  // `queues` are the topic's queues and must not be empty. Starts at once.
   PopLoad(PopLoadOptions options, const std::vector<client::QueueAddress>& queues);
   ~PopLoad();
   PopLoad(const PopLoad&) = delete;
@@ -37,7 +37,7 @@ class PopLoad {
 
   // Returns the statistics since the last call. A message counts once it is acked.
   LoadStats take_stats();
-  // Waits until `count` messages have been acknowledged; false at `until` or when stopped.
+  // Waits for `count` acknowledged messages. Returns false on `stop` or when `until` passes.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
 
  private:

@@ -31,7 +31,7 @@ SharedQueues interleaved(std::vector<QueueAddress> queues) {
   return std::make_shared<std::vector<QueueAddress>>(client::RoundRobin(std::move(queues)).all());
 }
 
-// Printable bytes that do not compress to nothing.
+// Returns printable bytes that do not compress well.
 std::string make_body(std::int64_t bytes, std::uint32_t seed) {
   std::mt19937 random(seed);
   std::uniform_int_distribution<int> letter('a', 'z');

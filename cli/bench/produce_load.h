@@ -20,18 +20,18 @@ namespace gantry::cli {
 
 struct ProduceLoadOptions {
   net::ClientSecurity security{};
-  GrpcEndpoint grpc{};          // with an address: sends go there, and not in batches
+  GrpcEndpoint grpc{};          // if it has an address, sends go there, unbatched
   bool is_application = false;  // messages have a key, a tag and the Java client's header
   std::int64_t body_bytes = 1024;
   int threads = 1;
   int connections = 4;
-  int inflight = 32;       // requests of each connection
-  int batch = 1;           // messages in one request
-  std::int64_t count = 0;  // of all connections; 0: until stopped
-  double rate = 0;         // messages each second over all connections; 0: no limit
+  int inflight = 32;       // requests per connection
+  int batch = 1;           // messages per request
+  std::int64_t count = 0;  // total over all connections; 0 for no limit
+  double rate = 0;         // messages per second over all connections; 0 for no limit
   std::vector<std::pair<std::string, std::string>> properties;  // as property_text() takes them
-  std::chrono::milliseconds deliver_after{0};                   // 0: at once; not in batches
-  std::string mark_prefix;  // not empty: messages carry when they were sent, see arrival_mark.h
+  std::chrono::milliseconds deliver_after{0};                   // 0 for no delay; not with batches
+  std::string mark_prefix;  // if set, messages carry their send time; see arrival_mark.h
   std::chrono::milliseconds timeout{5000};
 };
 
@@ -52,7 +52,7 @@ class ProduceLoad {
   void set_queues(const std::vector<client::QueueAddress>& queues);
   // Stops sending and waits for the requests in flight, at most for the request timeout.
   void finish();
-  // Waits until all messages of `count` have been answered; false at `until` or when stopped.
+  // Waits for the responses to `count` messages. Returns false on `stop` or when `until` passes.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
 
  private:

@@ -119,7 +119,7 @@ ReceiveLoad::~ReceiveLoad() = default;
 LoadStats ReceiveLoad::take_stats() { return workers_.take_stats(); }
 
 void ReceiveLoad::wait_started(const std::stop_token& stop) {
-  // The channel's own timeouts come first.
+  // The channel's own timeouts expire earlier.
   progress_.wait(stop, std::chrono::steady_clock::now() + 3 * (kReceivePoll + options_.timeout),
                  [](const Progress& progress) {
                    return progress.first_polls_left == 0 || progress.has_failed;

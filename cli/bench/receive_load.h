@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// gRPC consumers that wait for messages and acknowledge each of them. Runs on shards of its own;
-// the main thread starts it and takes the counts.
+// gRPC consumers that wait for messages and acknowledge each of them. Runs on its own shards; the
+// main thread starts it and collects the statistics.
 #pragma once
 
 #include <chrono>
@@ -37,7 +37,7 @@ class ReceiveLoad {
   // A new group may start at the end of a queue, so producers wait until it has polled every topic.
   // Also returns after a failure, which take_stats() then shows.
   void wait_started(const std::stop_token& stop);
-  // Waits until `count` messages have been acknowledged; false at `until` or when stopped.
+  // Waits for `count` acknowledged messages. Returns false on `stop` or when `until` passes.
   bool wait_count(std::int64_t count, const std::stop_token& stop,
                   std::chrono::steady_clock::time_point until);
 

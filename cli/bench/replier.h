@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A consumer that answers requests: it sends the body of each one back to whoever asked, through
-// the broker it came from. Runs on a shard of its own.
+// A consumer that replies to requests: it sends each body back to its sender, through the broker
+// that delivered it. Runs on its own shard.
 #pragma once
 
 #include <chrono>
@@ -28,14 +28,14 @@ inline constexpr const char* kCorrelationId = "CORRELATION_ID";
 
 class Replier {
  public:
-  // `askers`: what the names of the clients begin with; nobody else gets replies. Starts at once.
+  // Replies only to clients whose names start with `askers`. Starts at once.
   Replier(std::chrono::milliseconds timeout, std::string askers,
           const net::ClientSecurity& security, const std::vector<ConsumeLoad::Start>& queues);
   ~Replier();
   Replier(const Replier&) = delete;
   Replier& operator=(const Replier&) = delete;
 
-  // Only the errors since the last call: replies are counted where they arrive.
+  // Adds only the errors since the last call. Replies are counted where they arrive.
   void take_stats(LoadStats& into);
 
  private:
@@ -45,7 +45,7 @@ class Replier {
 
   const std::chrono::milliseconds timeout_;
   const std::string askers_;
-  std::map<std::string, std::string> addresses_;  // of the brokers, by name
+  std::map<std::string, std::string> addresses_;  // by broker name
   runtime::Shard shard_{"reply"};
   LoadStats errors_;
   bool ending_ = false;

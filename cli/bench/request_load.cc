@@ -30,14 +30,14 @@ using std::chrono::steady_clock;
 constexpr std::string_view kRequesterGroup = "GANTRY_BENCH_REQUESTER";
 constexpr const char* kTimeToLive = "TTL";  // of a request, in ms
 
-// Brokers forget a client that they have not heard of for two minutes.
+// Brokers forget a client that they have not heard from for two minutes.
 constexpr std::chrono::seconds kHeartbeatPeriod{30};
 // The interval between checks for replies that have timed out.
 constexpr std::chrono::seconds kCheckPeriod{1};
 
 }  // namespace
 
-// One connection to each broker, on which replies come. Lives on the worker's shard.
+// One connection to each broker, on which the replies arrive. Lives on the worker's shard.
 class RequestLoad::Asker final : public net::ConnectionHandler {
  public:
   Asker(runtime::Shard& shard, LoadStats& stats, const RequestLoadOptions& options,
@@ -168,7 +168,7 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
                     const auto sent =
                         answer ? client::parse_send_answer(*answer, queue, who)
                                : Result<client::SendReceipt>(std::unexpected(answer.error()));
-                    if (sent) return;  // the reply is what counts
+                    if (sent) return;  // only the reply completes a request
                     waiting_.erase(id);
                     begin_again(sent.error());
                   });
@@ -181,13 +181,13 @@ class RequestLoad::Asker final : public net::ConnectionHandler {
   std::int64_t left_;
   const std::string client_id_;
   client::RoundRobin queues_;
-  std::set<std::string> brokers_;   // their addresses
-  std::set<std::string> known_to_;  // those that have answered a heartbeat
+  std::set<std::string> brokers_;   // addresses
+  std::set<std::string> known_to_;  // brokers that have responded to a heartbeat
   std::unique_ptr<net::RemotingClient> client_;
   client::OutgoingMessage message_;
   std::int64_t asked_ = 0;
   std::unordered_map<std::string, steady_clock::time_point>
-      waiting_;  // correlation id -> when asked
+      waiting_;  // send time by correlation id
   bool ending_ = false;
   bool reported_ = false;
   std::unique_ptr<runtime::Timer> pause_;

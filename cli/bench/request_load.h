@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Request and reply: connections that ask in messages, and a consumer that replies to each of them.
-// Runs on shards of its own; the main thread starts it, takes the counts and stops it.
+// The request-reply load: connections that send request messages, and a consumer that replies. Runs
+// on its own shards; the main thread starts it, collects the statistics and stops it.
 #pragma once
 
 #include <chrono>
@@ -25,9 +25,9 @@ struct RequestLoadOptions {
   std::string topic;
   std::int64_t body_bytes = 1024;  // of a request, and of its reply
   int threads = 1;
-  int connections = 4;     // that send requests
-  int inflight = 32;       // requests of each connection that wait for their reply
-  std::int64_t count = 0;  // of all connections; 0: until stopped
+  int connections = 4;     // connections that send requests
+  int inflight = 32;       // requests awaiting a reply, per connection
+  std::int64_t count = 0;  // total over all connections; 0 for no limit
   std::chrono::milliseconds timeout{5000};
 };
 
@@ -45,7 +45,7 @@ class RequestLoad {
   LoadStats take_stats();
   // Stops sending and waits for replies up to the request timeout. Missing ones count as errors.
   void finish();
-  // Waits until `count` requests have ended; false at `until` or when stopped.
+  // Waits until `count` requests have ended. Returns false on `stop` or when `until` passes.
   bool wait_done(const std::stop_token& stop, std::chrono::steady_clock::time_point until);
 
  private:

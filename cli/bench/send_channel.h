@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How one sender of a ProduceLoad reaches the brokers. Used and destroyed on the sender's shard.
+// The transport from one sender of a ProduceLoad to the brokers. Used and destroyed on its shard.
 #pragma once
 
 #include <cstdint>

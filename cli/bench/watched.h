@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A value that shards change while the main thread waits for what it becomes.
+// A value that shards change while the main thread waits for it to meet a condition.
 #pragma once
 
 #include <chrono>
@@ -21,13 +21,14 @@ class Watched {
     {
       const std::lock_guard lock(mutex_);
       edit(value_);
-      // A wake-up for each change would cost a load more than its requests do.
+      // Waking the waiter for every change would cost more than the load's requests do.
       if (!awaited_ || !awaited_(value_)) return;
     }
     changed_.notify_all();
   }
 
-  // Waits until `is_so(value)`; false at `until` or when stopped. One thread at a time.
+  // Waits until `is_so(value)`. Returns false on `stop` or when `until` passes. One waiter at a
+  // time.
   template <class Condition>
   bool wait(const std::stop_token& stop, std::chrono::steady_clock::time_point until,
             Condition&& is_so) {

@@ -15,13 +15,13 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// What the leader says of the learner, and since when it has been the same.
+// Tracks the learner's progress as the leader reports it, and when it last changed.
 class Watch {
  public:
   Watch(Context& context, const BrokerSet& set, std::string uuid)
       : context_(context), set_(set), uuid_(std::move(uuid)), progress_(context.env) {}
 
-  // Whether something has arrived lately.
+  // Whether the learner has received anything within --timeout.
   bool moves() {
     look();
     return steady_clock::now() - since_ < std::chrono::milliseconds(context_.options.timeout_ms);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a learner a voter when it has caught up: waits as long as something arrives at it, and
-// shows how much is missing. Main thread.
+// Promotes a learner to a voter once it has caught up. Waits as long as the learner makes progress,
+// and shows how much it still lacks. Main thread.
 #pragma once
 
 #include "cli/common/broker_set.h"
@@ -9,7 +9,8 @@
 
 namespace gantry::cli {
 
-// Fails when nothing has arrived for --timeout; it stays a learner then, and this may be repeated.
+// Fails if the learner receives nothing for --timeout. It then stays a learner, and a retry is
+// safe.
 Outcome promote_when_caught_up(Context& context, const BrokerSet& set, const SetMember& member);
 
 }  // namespace gantry::cli

@@ -27,7 +27,7 @@ std::string version_text(const RuntimeInfo& info) {
 struct BrokerState {
   BrokerNode node;
   RuntimeInfo info;
-  std::string error;  // not empty: it did not answer, or refused
+  std::string error;  // set if the broker did not respond, or rejected the request
 };
 
 std::int64_t today(const BrokerState& broker, std::string_view what) {

@@ -35,7 +35,7 @@ std::expected<Finalization, Failure> plan_finalization(Context& context, const s
                 fmt::format("{} cannot be finalized: {}", name, why), "No broker set was changed.");
   };
   for (const SetMember& member : view.members) {
-    if (member.http_address.empty()) continue;  // the leader names it below
+    if (member.http_address.empty()) continue;  // the leader's check below reports it
     const auto raft = set.ask_member(member.http_address, "/v1/raft");
     if (raft && !number_at(parse_json(*raft), "/supportedFeatureLevel"))
       return refuse(
@@ -52,7 +52,7 @@ Outcome finalize_sets(Context& context, const std::string& broker, bool yes) {
   std::set<std::string> names{broker};
   if (broker.empty()) {
     const auto nodes = GANTRY_TRY(context.brokers());
-    if (!nodes.empty()) names.clear();  // else BrokerSet::find() says that there is none
+    if (!nodes.empty()) names.clear();  // otherwise BrokerSet::find() reports the error
     for (const BrokerNode& node : nodes) names.insert(node.name);
   }
   std::vector<Finalization> plans;

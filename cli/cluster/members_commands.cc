@@ -79,7 +79,7 @@ Outcome show_members(Context& context, const std::string& broker) {
   return {};
 }
 
-// What each member says of itself: the view of one is never enough to judge a set.
+// Shows each member's own status, because one member's view is not enough to judge a set.
 Outcome show_status(Context& context, const std::string& broker) {
   warn_at_standby(context, broker);
   const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
@@ -163,7 +163,7 @@ Outcome join(Context& context, const std::string& broker, const std::string& add
   const auto set = GANTRY_TRY(BrokerSet::find(context, broker));
   GANTRY_TRY(set.ask("PUT", "/v1/members", nlohmann::json{{"address", address}}.dump()));
   const auto view = GANTRY_TRY(set.view());
-  // What is left of an earlier member may stand at the same address.
+  // A stale entry of an earlier member may have the same address.
   const auto member = std::ranges::find_if(view.members, [&](const SetMember& candidate) {
     return candidate.address == address && candidate.connected;
   });

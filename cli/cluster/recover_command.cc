@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry cluster recover: the way out for a broker set that has lost voters for good and cannot
-// elect a leader without them.
+// gantry cluster recover: recovers a broker set that has permanently lost voters and cannot elect a
+// leader without them.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -47,8 +47,8 @@ Result<MemberReport> report_of(Context& context, const std::string& http) {
   return parse_report(raft, std::move(view), http);
 }
 
-// Everybody that can be reached: the members that are named, or that the NameServer knows, and
-// those that they are connected with.
+// Collects reports from all reachable members: those that the user names or the NameServer knows,
+// and the peers that they are connected to.
 std::expected<std::vector<MemberReport>, Failure> gather(Context& context,
                                                          const RecoverOptions& options) {
   std::vector<std::string> to_ask = options.http;
@@ -71,7 +71,7 @@ std::expected<std::vector<MemberReport>, Failure> gather(Context& context,
     if (!asked.insert(http).second) continue;
     auto report = report_of(context, http);
     if (!report) {
-      // Who was named is there, says the operator.
+      // A member that the user has named must respond.
       if (std::ranges::find(options.http, http) != options.http.end()) return fail(report.error());
       context.warn(fmt::format("{} does not respond: {}", http, report.error().message));
       continue;

@@ -20,8 +20,8 @@ bool is_voter(const MemberReport& report) {
   return self != nullptr && self->voter && !report.given_up;
 }
 
-// Whether `one` holds what `other` knows to be committed: a byte of the same term at the same place
-// was written by the same leader, and so was everything before it.
+// Whether `one` has everything that `other` knows to be committed. Bytes with the same term and
+// position were written by the same leader, so the logs match up to there.
 bool holds_committed(const MemberReport& one, const MemberReport& other) {
   if (other.committed <= one.committed) return true;
   return other.committed <= one.end &&

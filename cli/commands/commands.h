@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds the commands to the command line. Each family lives in a file of its own; parsing a command
+// Registers the commands with the command line. Each family has its own file; parsing a command
 // sets Context::command.
 #pragma once
 
@@ -46,7 +46,7 @@ void add_cluster_command(Command app, Context& context);
 void add_members_commands(Command cluster, Context& context);
 void add_finalize_command(Command cluster, Context& context);
 void add_recover_command(Command cluster, Context& context);
-// Last: it completes what is there.
+// Call this last, because it completes the commands that are already registered.
 void add_completion_command(Command app, Context& context);
 
 }  // namespace gantry::cli

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shell completion, made from the commands and options that are there.
+// Generates shell completion scripts from the registered commands and options.
 #include <fmt/core.h>
 
 #include <CLI/CLI.hpp>
@@ -20,7 +20,7 @@ struct OptionWords {
   bool takes_value = false;
 };
 
-// A command and what can follow it. `path` is "" for the tool itself, else "topic create".
+// A command and the words that can follow it. `path` is "" for the tool, or e.g. "topic create".
 struct Node {
   std::string path;
   std::vector<std::pair<std::string, std::string>> commands;  // name, description
@@ -73,7 +73,7 @@ std::vector<Node> all_nodes(const CLI::App& app) {
   return nodes;
 }
 
-// Inside single quotes of a POSIX shell.
+// Quotes `text` with the single quotes of a POSIX shell.
 std::string shell_quoted(std::string_view text) {
   std::string out = "'";
   for (const char c : text) {
@@ -165,7 +165,7 @@ std::string bash_script(const std::vector<Node>& nodes) {
   script += tables(nodes);
   script += kFindPlace;
   script += kBashValues;
-  // The word before is an option whose value stands here: files are as good a guess as any.
+  // The cursor is at the value of an option, so fall back to file names.
   script += "  if [[ -n $skip ]]; then COMPREPLY=($(compgen -f -- \"$cur\")); return; fi\n";
   script += "  local words=''\n  case $place in\n";
   for (const Node& node : nodes) {
@@ -218,7 +218,7 @@ std::string zsh_script(const std::vector<Node>& nodes) {
       "  (( $#commands )) || _files\n"
       "}\n"
       "compdef _gantry gantry\n"
-      // Found through fpath, the file itself is the function's first call.
+      // If zsh loads the file through fpath, running the file is the function's first call.
       "if [[ $funcstack[1] == _gantry ]]; then _gantry; fi\n";
   return script;
 }

@@ -173,7 +173,7 @@ class Consume {
     return {};
   }
 
-  // Brokers choose by the hash of the tag.
+  // Brokers filter only by the hash of the tag.
   bool wanted(const Message& message) const {
     return !subscription_.is_tag_type() || subscription_.subscribes_all() ||
            subscription_.tags_set.contains(message.tag());
@@ -209,7 +209,7 @@ class Consume {
     return {};
   }
 
-  // Many queues fail for one reason.
+  // Many queues can fail for the same reason.
   void report(const std::string& text) {
     const auto now = steady_clock::now();
     if (text == last_report_ && now - last_report_at_ < std::chrono::seconds(10)) return;
@@ -218,7 +218,7 @@ class Consume {
     context_.warn(text);
   }
 
-  // Brokers change, leaders too. Queues that are new are read from their begin.
+  // Picks up changed brokers and leaders. New queues are read from their beginning.
   void refresh_route() {
     route_doubtful_ = false;
     const auto route = context_.route(options_.topic);
@@ -277,7 +277,7 @@ class Consume {
 Outcome consume(Context& context, ConsumeOptions options) {
   const auto place = parse_place(options.from, context.env.clock.wall_ms());
   if (!place) return bad_usage("--from: " + place.error().message);
-  // There is nothing behind the end but what is to come.
+  // Starting at the end is only useful when waiting for new messages.
   if (place->kind == Place::Kind::kLatest && options.group.empty()) options.follow = true;
   auto subscription = options.sql.empty()
                           ? protocol::build_subscription(options.topic, options.tag, "TAG")

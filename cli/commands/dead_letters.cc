@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kPullMax = 32;
 
-// Releases of Apache RocketMQ before 5 made the topic for writing only.
+// Releases of Apache RocketMQ before 5 create the topic as write-only.
 std::unexpected<Failure> not_readable(const std::string& topic) {
   return fail(ExitCode::kFailed, Cause::kNotReadable,
               fmt::format("topic {} has no readable queue", topic),
@@ -44,7 +44,7 @@ std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
   const auto route = context.route(topic);
   if (!route) {
     if (route.error().code != ExitCode::kNotFound) return std::unexpected(route.error());
-    // The first dead letter makes the topic.
+    // The topic is created with the first dead letter.
     GANTRY_TRY(find_group(context, group));
     return std::vector<LetterQueue>{};
   }

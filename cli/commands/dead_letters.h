@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dead letters of a consumer group: messages that it has failed to consume too often, or given
-// up. They lie in the topic %DLQ%group, in one queue on each broker, until retention deletes them.
+// The dead letters of a consumer group: messages that it failed to consume too often, or rejected.
+// They stay in the topic %DLQ%group, one queue per broker, until retention deletes them.
 #pragma once
 
 #include <cstdint>
@@ -18,17 +18,17 @@ namespace gantry::cli {
 
 struct LetterQueue {
   client::QueueAddress at;
-  std::int64_t begin = 0, end = 0;  // their offsets
+  std::int64_t begin = 0, end = 0;  // offsets of the dead letters
 
   std::string name() const;  // BROKER:ID
 };
 
-// The queues that have some; `queue`: only this one, BROKER:ID.
+// Returns the queues that hold dead letters. `queue` (BROKER:ID), if set, selects a single one.
 std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
                                                                const std::string& group,
                                                                const std::string& queue);
 
-// In the queue's order, at most `count_max` from `offset` on.
+// Returns at most `count_max` dead letters from `offset` on, in queue order.
 std::expected<std::vector<client::Message>, Failure> read_letters(Context& context,
                                                                   const LetterQueue& queue,
                                                                   std::int64_t offset,
@@ -37,7 +37,7 @@ std::expected<std::vector<client::Message>, Failure> read_letters(Context& conte
 // The usage error for an offset that could refer to any of `queues`.
 std::unexpected<Failure> which_queue(const std::vector<LetterQueue>& queues);
 
-// The topic that the group had it from; empty: the message does not say.
+// Returns the topic from which the group received the message. Empty if it is not recorded.
 std::string_view topic_of_letter(const client::Message& letter);
 
 // The topic to which the message was sent, and the light message queues that it entered.

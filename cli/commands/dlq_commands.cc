@@ -60,7 +60,7 @@ std::expected<std::vector<Letter>, Failure> letters_to_show(
   return letters;
 }
 
-// All that a dead letter says of its end is how often it was delivered.
+// A dead letter records only its delivery count, not why the deliveries failed.
 std::string why(const Message& letter) {
   return fmt::format("{} deliver{} failed", letter.reconsume_times,
                      letter.reconsume_times == 1 ? "y" : "ies");
@@ -106,7 +106,7 @@ Outcome list_letters(Context& context, const ListOptions& options) {
 
 struct Chosen {
   std::int64_t offset = 0;
-  std::string topic;  // where it goes
+  std::string topic;  // the destination
   std::string light_queues;
 };
 
@@ -188,7 +188,7 @@ Outcome confirm_resend(Context& context, const ResendOptions& options,
                   options.group, where, has_light_queues ? " or their light message queues" : ""));
 }
 
-// The command that goes on with the rest.
+// Returns the command that resends the remaining dead letters.
 std::string rest_of(const ResendOptions& options, const LetterQueue& queue,
                     std::span<const Chosen> rest) {
   std::string command = fmt::format("gantry dlq resend {} --queue {}", options.group, queue.name());
@@ -213,7 +213,7 @@ Result<client::Producer::Sent> send_again(Context& context, client::Producer& pr
   return producer.send(again);
 }
 
-// One after the other: whatever happens, it is known which ones were sent.
+// Sends one at a time, so that it is known after any failure which ones were sent.
 Outcome send_all(Context& context, const ResendOptions& options, const LetterQueue& queue,
                  const std::vector<Chosen>& chosen, Json& sent_list) {
   client::Producer::Options producer_options;

@@ -15,7 +15,7 @@ namespace {
 using client::Broker;
 using client::Message;
 
-constexpr int kPageMax = 64;  // what brokers answer at once
+constexpr int kPageMax = 64;  // the most that a broker returns per response
 
 std::expected<std::vector<Message>, Failure> query_broker(Context& context,
                                                           const std::string& address,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages by one of their keys, their id or their tag, from all brokers.
+// Finds messages on all brokers by key, id or tag.
 #pragma once
 
 #include <expected>
@@ -11,8 +11,8 @@
 
 namespace gantry::cli {
 
-// Asks every broker that has the topic, as the messages may be on all of them: page after page,
-// until there are `count_max` of each. In the order in which they were stored.
+// Queries every broker that has the topic, page by page, for up to `count_max` messages from each.
+// Returns them in the order in which they were stored.
 std::expected<std::vector<client::Message>, Failure> query_brokers(
     Context& context, const client::Broker::Query& query);
 

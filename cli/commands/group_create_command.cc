@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry group create: makes a consumer group, or changes the settings that are named.
+// gantry group create: creates a consumer group, or changes the given settings.
 #include <fmt/core.h>
 
 #include "cli/commands/attribute_effects.h"

@@ -168,7 +168,7 @@ Json queues_json(const protocol::ConsumeStats& stats, const QueueOwners& owners)
   return list;
 }
 
-// Those that stand still: nobody has them, or whoever does no longer pulls.
+// The table reveals stalled queues: those without an owner, or whose owner has stopped pulling.
 std::string queues_text(const protocol::ConsumeStats& stats, const QueueOwners& owners) {
   Table table({{"TOPIC"},
                {"BROKER"},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry group pop: whether a group's consumers take the messages of a topic by POP.
+// gantry group pop: sets whether a group consumes a topic by POP.
 #include <fmt/core.h>
 
 #include "cli/commands/commands.h"
@@ -14,7 +14,7 @@ namespace {
 struct PopOptions {
   std::string group;
   std::string topic;
-  std::int32_t share = -1;  // not named
+  std::int32_t share = -1;  // not given
   bool off = false;
 };
 
@@ -27,7 +27,7 @@ std::int32_t share_at(Context& context, const BrokerNode& node, const PopOptions
   return 0;
 }
 
-// At every broker that has the topic: each assigns its own queues.
+// Sets the mode on every broker that has the topic, because each assigns its own queues.
 Outcome set_mode(Context& context, const PopOptions& options) {
   protocol::SetMessageRequestMode mode;
   mode.topic = options.topic;

@@ -95,7 +95,7 @@ bool is_refusal_of_group(const Error& error) {
   return error.code == ErrorCode::kNotFound && cause_of(error) != Cause::kNoMessage;
 }
 
-// Resends the first dead letter of `range`. A refusal that concerns only this one is not an error.
+// Resends the first dead letter of `range`. A rejection of only this message is not an error.
 Result<void> resend_first(Context& context, const std::string& group, const LetterQueue& range,
                           ResendReport& report) {
   if (context.env.stop.stop_requested()) return make_error(ErrorCode::kBusy, "stopped");

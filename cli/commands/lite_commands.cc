@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry lite: what is in lite topics, and how far their consumers are.
+// gantry lite: shows the contents of lite topics and the progress of their consumers.
 #include <fmt/core.h>
 
 #include <algorithm>

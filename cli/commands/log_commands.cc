@@ -56,7 +56,7 @@ Result<ScanResult> scan(Context& context, const OfflineLog& log, const LogOption
   scan_options.from = LogPosition(options.from);
   scan_options.to =
       std::min(LogPosition(options.to), log.live_end().value_or(LogPosition(options.to)));
-  // All of it: damage can be anywhere, and behind it records that matter.
+  // Scan the whole log: corruption can be anywhere, and records that matter can follow it.
   scan_options.durable = log.files().end();
   replog::EpochTable epochs = log.epochs();
   const double total = static_cast<double>(log.files().end() - log.files().begin());
@@ -180,7 +180,7 @@ std::string_view kind_of(const RecordView& record) {
   }
 }
 
-// One line for each record, as it is read: a log does not fit into a table.
+// Prints each record on one line as it is read, because a log is too large for a Table.
 class Dump {
  public:
   Dump(Context& context, const LogOptions& options) : context_(context), options_(options) {

@@ -40,9 +40,10 @@ struct QueryOptions {
 
 // --- get ---
 
-// An offset id holds the address of the broker that has the message. Routes may know that broker by
-// another one: a name, or the address for clients outside. Then every leader is asked, and the
-// message that is there says whether it is the one. Other ids look the same but name a client.
+// An offset id contains the address of the broker that stores the message. Routes may use another
+// address for that broker (a host name, or an external address). In that case every leader is
+// asked, and the ids are compared. Client-assigned ids look the same but contain a client's
+// address.
 std::expected<std::optional<Message>, Failure> get_by_offset_id(Context& context,
                                                                 const GetOptions& options) {
   const auto decoded = protocol::decode_message_id(options.id);

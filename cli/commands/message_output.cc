@@ -25,7 +25,7 @@ std::string_view transaction_text(std::int32_t sys_flag) {
   }
 }
 
-// It ends between two characters.
+// Never splits a character.
 std::string_view start_of_text(std::string_view utf8, std::size_t bytes_max) {
   if (utf8.size() <= bytes_max) return utf8;
   while (bytes_max > 0 && (static_cast<unsigned char>(utf8[bytes_max]) & 0xC0) == 0x80) --bytes_max;

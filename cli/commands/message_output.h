@@ -9,11 +9,11 @@
 
 namespace gantry::cli {
 
-// `body` when it is UTF-8, otherwise `bodyBase64`. Of a longer body, only the start is there.
+// Has `body` if the body is UTF-8, otherwise `bodyBase64`. A longer body is cut at the limit.
 nlohmann::ordered_json message_json(const client::Message& message, std::size_t body_bytes_max);
 // Everything about one message, its body last.
 std::string message_details(const client::Message& message);
-// One line: where, when, tag, keys, body.
+// One line with the location, time, tag, keys and body.
 std::string message_line(const client::Message& message, const std::string& broker_name);
 
 }  // namespace gantry::cli

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Passwords never stand on the command line, where other users of the machine could read them.
+// Keeps passwords off the command line, where other users of the machine could read them.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,7 @@
 
 namespace gantry::cli {
 
-// The first line of `file` ("-": of stdin); without a file, a random one.
+// Returns the first line of `file` ("-" for stdin), or a random password if there is no file.
 std::expected<std::string, Failure> new_password(Context& context, const std::string& file);
 
 }  // namespace gantry::cli

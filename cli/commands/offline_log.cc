@@ -24,7 +24,7 @@ std::string without_slash(std::string path) {
   return path;
 }
 
-// The size of the log's files, which all have the same; nullopt when there is none.
+// Returns the size that all log files share, or nullopt if there are no files.
 Result<std::optional<std::int64_t>> log_file_bytes(io::FileSystem& fs,
                                                    const std::string& directory) {
   const auto entries = GANTRY_TRY(fs.list(directory));
@@ -126,7 +126,7 @@ Result<void> OfflineLog::lock(const std::string& root, bool live) {
                     fmt::format("a broker is using the store {}", root));
 }
 
-// Behind the last byte that is not zero. The search goes backward, so the writer cannot outrun it.
+// Returns the end of the last nonzero byte. It searches backward, so the writer cannot outrun it.
 Result<LogPosition> OfflineLog::end_of_written() const {
   constexpr std::int64_t kPieceBytes = 256 << 10;
   const std::string zeros(kPieceBytes, '\0');

@@ -14,8 +14,8 @@
 
 namespace gantry::cli {
 
-// Passes reads on. Files open for reading only; whatever would change the disk does nothing but say
-// so in left_alone().
+// Forwards reads and opens files read-only. An operation that would change the disk is skipped and
+// recorded in left_alone().
 class ReadOnlyFileSystem final : public io::FileSystem {
  public:
   explicit ReadOnlyFileSystem(io::FileSystem& files) : files_(files) {}
@@ -40,17 +40,17 @@ class ReadOnlyFileSystem final : public io::FileSystem {
 
 class OfflineLog {
  public:
-  // `directory`: a store's root directory or its commitlog directory. kNotFound: there is no log.
-  // kConflict: a broker uses it, unless `live`. kCorrupt, kUnsupported: the files do not fit.
+  // `directory` is a store or its commitlog directory. Fails with kNotFound if there is no log,
+  // kConflict if a broker uses it (unless `live`), and kCorrupt or kUnsupported for invalid files.
   static Result<std::unique_ptr<OfflineLog>> open(const std::string& directory, bool live);
 
   const replog::LogFiles& files() const { return *log_; }
-  // What the newest valid snapshot knows of the terms; the scan adds those it meets.
+  // The terms recorded in the newest valid snapshot. The scan adds those that it finds.
   replog::EpochTable epochs() const { return epochs_; }
   // Set if a broker is using the store: how far it had written when the log was opened. This may
   // be inside a record.
   std::optional<LogPosition> live_end() const { return live_end_; }
-  // What the user should know: snapshots that cannot be read, files that are left out.
+  // Notes for the user about unreadable snapshots and skipped files.
   const std::vector<std::string>& remarks() const { return remarks_; }
 
  private:

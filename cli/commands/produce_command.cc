@@ -40,7 +40,7 @@ struct ProduceOptions {
   std::string key_separator;
   std::string group = "GANTRY_CLI_PRODUCER";
   std::string deliver_at;
-  std::chrono::milliseconds deliver_after{-1};  // negative: not given
+  std::chrono::milliseconds deliver_after{-1};  // negative if not given
   int delay_level = 0;
   std::int64_t repeat = 1;
   double rate = 0;
@@ -49,7 +49,7 @@ struct ProduceOptions {
   bool whole_input = false;
 };
 
-// Where message bodies come from: the arguments, or the lines of stdin.
+// The source of message bodies: the arguments, or the lines of stdin.
 class Bodies {
  public:
   Bodies(Context& context, const ProduceOptions& options) : context_(context), options_(options) {}
@@ -126,7 +126,7 @@ std::expected<OutgoingMessage, Failure> message_template(Context& context,
   }
   if (options.deliver_after.count() >= 0)
     message.deliver_at_ms = now + options.deliver_after.count();
-  // What does not fit is better said before the first message.
+  // Reject invalid properties before the first message is sent.
   if (const auto text = client::property_text(message, "ID"); !text) {
     return bad_usage(text.error().message);
   }
@@ -203,7 +203,7 @@ class Reporter {
   std::int64_t reserved_ = 0;
 };
 
-// Goes on trying while brokers are away or busy: a new leader needs a moment.
+// Retries while brokers are unreachable or busy, because a failover takes a moment.
 Result<Producer::Sent> send_patiently(Context& context, Producer& producer,
                                       const OutgoingMessage& message,
                                       std::chrono::milliseconds patience) {
@@ -315,7 +315,7 @@ Outcome produce(Context& context, const ProduceOptions& options) {
     return bad_usage("--whole-input reads the body from stdin, so give no BODY argument");
   }
   auto message = GANTRY_TRY(message_template(context, options));
-  // Before stdin is read: a topic that does not exist is the most common mistake.
+  // Check before reading stdin, because a missing topic is the most common mistake.
   GANTRY_TRY(context.route(options.topic));
   Producer producer(context.connections(), **context.name_server(),
                     producer_options(context, options), context.env.clock);

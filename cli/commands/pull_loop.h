@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A PullConsumer on a shard of its own, seen from the main thread: what it pulls arrives in a
-// mailbox that holds at most one batch of each queue. Made, used and destroyed on one thread.
+// Runs a PullConsumer on its own shard for the main thread. Pulled messages arrive in a mailbox
+// that holds at most one batch per queue. Constructed, used and destroyed on one thread.
 #pragma once
 
 #include <condition_variable>
@@ -35,9 +35,9 @@ class PullLoop {
   // As PullConsumer::add.
   void add(const client::QueueAddress& queue, std::int64_t offset,
            std::optional<std::int64_t> stop_at);
-  // After a PulledBatch has been dealt with: pulls the queue on.
+  // Resumes pulling the queue. Call it after processing a PulledBatch.
   void resume(const protocol::MessageQueue& queue);
-  // nullopt at `until`, or when stopped.
+  // Returns nullopt if `until` passes or `stop` is requested first.
   std::optional<Event> next(const std::stop_token& stop,
                             std::chrono::steady_clock::time_point until);
 

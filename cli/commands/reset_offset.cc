@@ -23,7 +23,7 @@ using protocol::MessageQueue;
 
 struct Change {
   QueueAddress at;
-  std::int64_t before = -1;  // -1: the group had no offset
+  std::int64_t before = -1;  // -1 if the group had no offset
   std::int64_t after = 0;
 };
 
@@ -79,8 +79,8 @@ std::expected<std::vector<Change>, Failure> plan(Context& context, const ResetOp
   return changes;
 }
 
-// Asks the brokers to move the group, members that are online included. A broker that can do so
-// only through members that are online (old ones answer "not found") gets the offsets written.
+// Asks the broker to reset the group's offsets, including those of online members. Old brokers can
+// reset only through online members; if they respond "not found", the offsets are written directly.
 Outcome apply_to_broker(Context& context, const ResetOptions& options, const std::string& address,
                         std::vector<Change*> changes, const Place& place) {
   client::Broker broker = context.broker(address);
@@ -110,7 +110,7 @@ Outcome apply_to_broker(Context& context, const ResetOptions& options, const std
       return {};
     }
     offsets.merge(*done);
-    // Apache RocketMQ's request for all queues leaves out those that are only read.
+    // Apache RocketMQ's request for all queues skips the read-only ones.
     single = true;
   }
   for (Change* change : changes) {

@@ -12,7 +12,7 @@ struct ResetOptions {
   std::string group;
   std::string topic;
   std::string to;
-  std::string queue;  // "BROKER:ID"; empty: all
+  std::string queue;  // "BROKER:ID"; empty for all queues
   bool dry_run = false;
   bool yes = false;
 };

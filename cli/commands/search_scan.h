@@ -34,11 +34,11 @@ struct SearchMatch {
 struct SearchState {
   std::vector<SearchRange> ranges;
   std::vector<SearchMatch> matches;
-  std::vector<std::string> notes;  // what could not be searched
+  std::vector<std::string> notes;  // the parts that could not be searched
   std::int64_t scanned = 0, bytes = 0;
   std::int64_t undecoded = 0;  // messages whose bodies could not be decompressed
   std::int64_t withheld = 0;   // offsets for which the broker returned no message
-  // "count", "budget", "budget-bytes", "budget-time", "interrupt" or "error"; empty: complete.
+  // "count", "budget", "budget-bytes", "budget-time", "interrupt" or "error"; empty if complete.
   std::string_view stopped_by;
 
   std::int64_t remaining() const;

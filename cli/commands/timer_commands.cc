@@ -131,7 +131,7 @@ std::vector<std::int64_t> level_delays(Context& context, client::Broker& broker)
   return *config::parse_delay_levels(config::BrokerConfig().message_delay_level);
 }
 
-// The offsets [first, second) that wait, by queue id.
+// The pending offsets [first, second), by queue id.
 using PendingLevels = std::map<std::int32_t, std::pair<std::int64_t, std::int64_t>>;
 
 Result<PendingLevels> pending_levels(client::Broker& broker) {
@@ -221,7 +221,7 @@ void print(Context& context, const TimerOptions& options, const Timers& timers,
   }
   if (next.rows() > 0) context.env.out << next.text();
   if (total == 0 &&
-      timers.unattributed == 0) {  // Apache RocketMQ counts a message some time after it has come
+      timers.unattributed == 0) {  // Apache RocketMQ counts a message only after a delay
     if (next.rows() > 0) return;
     context.env.out << fmt::format("No timer message{}{} is pending.\n",
                                    options.topic.empty() ? "" : " of topic ", options.topic);

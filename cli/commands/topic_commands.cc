@@ -243,7 +243,7 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
     }
   }
   const auto names = context.name_server();
-  // A NameServer that does not know this user refuses until the brokers have withdrawn the route.
+  // A NameServer that does not know this user rejects this until the brokers withdraw the route.
   Result<void> unrouted;
   wait_until(context.env.stop, std::chrono::seconds(5), std::chrono::milliseconds(50), [&] {
     unrouted = (*names)->delete_topic(options.topic, options.cluster);

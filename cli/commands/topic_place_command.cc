@@ -24,7 +24,7 @@ struct PlaceOptions {
   std::chrono::milliseconds settle = std::chrono::minutes(1), wait = std::chrono::minutes(10);
 };
 
-// The sets of the topic's cluster. A set that is down stays in the result once it has been there.
+// Finds the sets of the topic's cluster. A set that was found earlier stays even if it is down.
 Outcome find_leaders(Context& context, const std::string& topic,
                      std::vector<client::SetLeader>& leaders) {
   const auto route = GANTRY_TRY(context.route(topic));

@@ -26,7 +26,7 @@ using protocol::TopicConfig;
 
 constexpr std::int32_t kNewTopicQueues = 8;
 
-// A setting that is 0 or empty was not named.
+// A setting that is 0 or empty was not given.
 struct TopicOptions {
   std::string topic;
   int queues = 0;
@@ -130,7 +130,7 @@ std::vector<std::string> warn_of_attributes(Context& context, const TopicOptions
   return warnings;
 }
 
-// The names of the sets that were changed. `resends`: also to sets that already have the settings.
+// Returns the names of the changed sets. With `resends`, sets that already match are sent them too.
 std::expected<std::vector<std::string>, Failure> store_settings(Context& context,
                                                                 const std::vector<TopicOnSet>& sets,
                                                                 bool resends) {
@@ -179,7 +179,7 @@ void print_settings(Context& context, const std::vector<TopicOnSet>& sets, std::
   }
 }
 
-// A broker registers a new topic a moment after it has made it.
+// A broker registers a new topic shortly after creating it.
 bool wait_for_route(Context& context, const std::string& topic, std::size_t brokers) {
   const auto names = context.name_server();
   if (!names) return false;

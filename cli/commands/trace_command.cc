@@ -200,7 +200,7 @@ Json report_json(const std::string& id, const TraceReport& report) {
           {"next", report.next}};
 }
 
-// The state that a group's last event already tells.
+// Returns the state that a group's last event already implies.
 std::optional<protocol::MessageState> state_after(protocol::EventKind event) {
   using protocol::EventKind;
   using protocol::MessageState;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Users of the brokers. Each broker set has its own, so a command goes to all of them.
+// gantry user. Each broker set has its own users, so a command is sent to all of them.
 #include <fmt/core.h>
 
 #include <map>
@@ -22,7 +22,7 @@ using protocol::UserInfo;
 
 Outcome list_users(Context& context) {
   const auto masters = GANTRY_TRY(context.masters());
-  std::map<std::string, std::pair<UserInfo, int>> users;  // and on how many broker sets
+  std::map<std::string, std::pair<UserInfo, int>> users;  // with the number of sets that have each
   for (const BrokerNode& node : masters) {
     const auto found = context.broker(node.address).users();
     if (!found) return fail(found.error());

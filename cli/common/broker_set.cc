@@ -26,8 +26,8 @@ std::expected<BrokerSet, Failure> BrokerSet::find(Context& context, const std::s
   return of(context, found.front().node, found.front().http_address);
 }
 
-// In another network, that address may belong to somebody else. An earlier release passes nothing
-// on, and neither does a broker for an ordinary user.
+// In another network, the HTTP address may belong to a different host. A broker does not forward
+// requests if it runs an earlier release, or for an ordinary user.
 BrokerSet BrokerSet::of(Context& context, const BrokerNode& node, std::string http_address) {
   const auto answer =
       http::send({.host_port = http_address, .path = "/v1/members", .timeout = kReachedWithin});
@@ -153,7 +153,7 @@ std::expected<std::string, Failure> BrokerSet::ask_while(const std::function<boo
 }
 
 namespace {
-// A mistyped number must not name a member whose uuid happens to begin with it.
+// A mistyped number must not select a member whose uuid happens to begin with it.
 constexpr std::size_t kUuidBeginning = 8;
 }  // namespace
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A broker set as its members describe it over HTTP, and requests to it that are repeated while the
-// answer is "in a moment". Where their HTTP ports cannot be reached, as from outside of a cluster,
-// a broker passes the requests on. Main thread.
+// Queries a broker set through its members' HTTP API, and retries requests that fail temporarily.
+// If the HTTP ports are unreachable, for example from outside the cluster, a broker forwards the
+// requests. Main thread.
 #pragma once
 
 #include <cstdint>
@@ -21,28 +21,28 @@ using membership_client::SetState;
 
 class BrokerSet {
  public:
-  // By a brokerName; empty: the only one there is. Asks the NameServer and a member for its HTTP
-  // address.
+  // Finds the set by its brokerName, or the only set if `name` is empty. Gets an HTTP address
+  // through the NameServer and a member.
   static std::expected<BrokerSet, Failure> find(Context& context, const std::string& name);
-  // Through a broker and its HTTP address, whichever of the two can be reached.
+  // Uses the broker or its HTTP address, whichever is reachable.
   static BrokerSet of(Context& context, const BrokerNode& node, std::string http_address);
-  // Through one member.
+  // Uses one member's HTTP address.
   static BrokerSet at(Context& context, std::string http_address) {
     return BrokerSet(context, std::move(http_address));
   }
-  // Of every member that the NameServer knows and that answers; at least one.
+  // Returns the addresses of all registered members that respond; at least one.
   static std::expected<std::vector<std::string>, Failure> http_addresses(Context& context,
                                                                          const std::string& name);
 
-  // As the leader sees it, or if there is none, as one member does.
+  // Returns the leader's view of the set, or one member's if there is no leader.
   std::expected<SetState, Failure> view() const;
-  // As the member that is asked sees it.
+  // Returns the view of the member that is asked.
   Result<SetState> view_of_one() const;
-  // A request to the leader; repeated until the timeout while it answers "in a moment": 503, 504 or
-  // not at all.
+  // Sends a request to the leader. Retries until the timeout while the response is 503, 504 or
+  // missing.
   std::expected<std::string, Failure> ask(const std::string& method, const std::string& path,
                                           const std::string& body = {}) const;
-  // ... for as long as `go_on` says so, which is asked after each such answer.
+  // Like ask(), but retries as long as `go_on` returns true. It is called after each such failure.
   std::expected<std::string, Failure> ask_while(const std::function<bool()>& go_on,
                                                 const std::string& method, const std::string& path,
                                                 const std::string& body = {}) const;
@@ -56,7 +56,7 @@ class BrokerSet {
     BrokerNode node;
     std::string http_address;
   };
-  // At most `count` of them.
+  // Returns at most `count` results.
   static std::expected<std::vector<Found>, Failure> look_up(Context& context,
                                                             const std::string& name,
                                                             std::size_t count);
@@ -64,12 +64,12 @@ class BrokerSet {
 
   Context* context_;
   std::string http_address_;
-  std::string relay_;         // the broker that passes requests on; empty: none does
-  std::string why_no_relay_;  // empty: nobody was asked to
+  std::string relay_;         // the broker that forwards requests, or empty
+  std::string why_no_relay_;  // empty if no broker was asked to forward
 };
 
-// The member that `text` names: a uuid or its beginning (8 digits or more), a Raft address, or a
-// number.
+// Returns the member that `text` names: a uuid or its prefix (at least 8 digits), a Raft address,
+// or a number.
 std::expected<SetMember, Failure> find_member(const SetState& set, const std::string& text);
 
 }  // namespace gantry::cli

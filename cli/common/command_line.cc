@@ -201,7 +201,7 @@ Command add_command(Command parent, Context& context, const std::string& name,
       "Every command also takes --namesrv, --profile, --timeout and --json; see gantry --help.");
   command.fallthrough();
   command.require_subcommand(0, 1);
-  // CLI11 calls this after the callback of a command that was named below.
+  // CLI11 also calls this after the callback of a subcommand.
   command.callback([&context, &command, run = std::move(run)] {
     if (command.get_subcommands().empty()) context.command = run;
   });

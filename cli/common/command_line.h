@@ -20,19 +20,19 @@ class Option;
 
 namespace gantry::cli {
 
-// An option with a value, or an argument without a name. The functions can be chained.
+// An option with a value, or a positional argument. The functions can be chained.
 class Argument {
  public:
   explicit Argument(CLI::Option& option) : option_(&option) {}
 
   Argument& required();
-  Argument& type_name(const std::string& name);  // what the help calls the value
+  Argument& type_name(const std::string& name);  // the value's name in the help
   Argument& show_default();
-  Argument& one_each_time();  // repeated for several values
+  Argument& one_each_time();  // the option is repeated for several values
   Argument& between(std::int64_t low, std::int64_t high);
   Argument& positive();
   Argument& not_negative();
-  Argument& not_empty();  // where an unset shell variable would select everything
+  Argument& not_empty();  // for values where an unset shell variable would select everything
   Argument& one_of(const std::vector<std::string>& words);
   Argument& one_of_in_any_case(const std::vector<std::string>& words);
   Argument& excludes(const Argument& other);
@@ -44,7 +44,7 @@ class Argument {
 // The values that a duration option accepts.
 struct DurationRange {
   std::chrono::milliseconds min{0};
-  std::chrono::milliseconds max = std::chrono::days(36'500);      // a deadline cannot overflow
+  std::chrono::milliseconds max = std::chrono::days(36'500);  // so that deadlines cannot overflow
   std::chrono::milliseconds bare_unit = std::chrono::seconds(1);  // of a number without a unit
 };
 
@@ -54,8 +54,8 @@ class Command {
   explicit Command(CLI::App& app) : app_(&app) {}
   CLI::App& app() const { return *app_; }
 
-  // `names`: "-q,--queues"; without dashes it is an argument. Value: std::string, int, int64,
-  // double, or a vector of strings or int64.
+  // `names` is like "-q,--queues"; a name without dashes is a positional argument. Value is
+  // std::string, int, int64, double, or a vector of strings or int64.
   template <class Value>
   Argument add_option(const std::string& names, Value& value, const std::string& what);
   // Takes "250ms", "5s", "1.5m", "2h", "1d" or a bare number. The help shows `value` as the
@@ -77,20 +77,19 @@ class Command {
   CLI::App* app_;
 };
 
-// "90s", "2m": as a duration option takes it.
+// Formats a duration as a duration option accepts it, such as "90s" or "2m".
 std::string duration_argument(std::chrono::milliseconds duration);
 
-// For each argument before it is parsed. The parser would split "[1,2]" into two values.
+// Apply this to each argument before parsing, or the parser would split "[1,2]" into two values.
 std::string protect_brackets(std::string argument);
 
-// The option "--name" or "-n" of this command or of one above it, or null.
+// Returns the option "--name" or "-n" of this command or of an ancestor, or null.
 const CLI::Option* option_named(const CLI::App* command, const std::string& name);
 
-// A family of commands, e.g. `topic`; one of them must be named.
+// Adds a family of commands, such as `topic`. The user must name one of its commands.
 Command add_family(Command parent, const std::string& name, const std::string& what);
 
-// `run` is called after the whole command line has been parsed, unless a command of this one was
-// named.
+// `run` is called after the whole command line has been parsed, unless a subcommand was given.
 Command add_command(Command parent, Context& context, const std::string& name,
                     const std::string& what, const std::string& examples,
                     std::function<Outcome()> run);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asks before something is lost.
+// Asks for confirmation before a destructive action.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace gantry::cli {
 
-// Success: go on. Asks on a terminal; elsewhere `yes` must have been given.
+// Succeeds if the command may continue. Prompts on a terminal; elsewhere it requires `yes`.
 Outcome confirm(Context& context, bool yes, std::string_view question);
 
 }  // namespace gantry::cli

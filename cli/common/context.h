@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What every command has: the global options, the process around it, and connections made when
-// first needed. Lives for one command; owned by the main thread.
+// The context of every command: the global options, the process environment, and connections that
+// are opened on first use. Lives for one command; owned by the main thread.
 #pragma once
 
 #include <cstdint>
@@ -24,13 +24,13 @@ namespace gantry::cli {
 
 struct GlobalOptions {
   std::string namesrv = "127.0.0.1:9876";
-  std::string profile;  // empty: the current one, if it applies
+  std::string profile;  // empty for the current profile, if it applies
   std::int64_t timeout_ms = 5000;
   bool json = false;
-  std::string user, password;             // empty: requests are not signed
-  std::string tls;                        // whom to trust: a file, "system" or "any"; empty: no TLS
-  std::string tls_name;                   // that certificates must have
-  std::size_t body_bytes_max = SIZE_MAX;  // of a message in JSON; only the console lowers it
+  std::string user, password;  // if empty, requests are not signed
+  std::string tls;             // the trusted CAs: a file, "system" or "any"; empty for no TLS
+  std::string tls_name;        // the name that certificates must have
+  std::size_t body_bytes_max = SIZE_MAX;  // per message in JSON; only the console lowers it
 };
 
 // A member of a broker set, as the NameServer knows it.
@@ -42,7 +42,7 @@ struct BrokerNode {
   bool master() const;
 };
 
-// Which brokers a command is about; empty: all.
+// Selects the brokers that a command applies to. An empty field matches all.
 struct BrokerFilter {
   std::string cluster;
   std::string broker;
@@ -51,8 +51,8 @@ struct BrokerFilter {
 class Context {
  public:
   explicit Context(Environment& environment);
-  // For a command that another one runs: with its options and security, and own connections.
-  // It acts as `user`, or as the parent's user if that is empty.
+  // For a command that another command runs. It inherits the parent's options and security, but has
+  // its own connections. It acts as `user`, or as the parent's user if that is empty.
   Context(Environment& environment, const Context& parent, const access::Credentials& user = {});
   ~Context();
   Context(const Context&) = delete;
@@ -64,28 +64,28 @@ class Context {
   std::set<std::string> given;
   // Whether errors and warnings are JSON. A command that another one runs reports them as text.
   bool reports_json = false;
-  // What the command line asks for; set while it is parsed.
+  // The selected command; set while the command line is parsed.
   std::function<Outcome()> command;
 
-  // After the command line has been parsed. kUsage-like error when --namesrv does not parse.
+  // Call after parsing the command line. Returns a usage error if --namesrv is malformed.
   Result<client::NameServer*> name_server();
   client::Connections& connections();
-  // Of all connections to NameServers and brokers.
+  // Applies to all connections to NameServers and brokers.
   const net::ClientSecurity& security() const { return security_; }
-  // After the command line has been parsed.
+  // Call after parsing the command line.
   Outcome read_security();
   client::Broker broker(const std::string& address);
 
   // Sorted by cluster, name and id.
   std::expected<std::vector<BrokerNode>, Failure> brokers();
-  // The masters a filter leaves; a Failure when there are none.
+  // Returns the masters that match `filter`. Fails if there are none.
   std::expected<std::vector<BrokerNode>, Failure> masters(const BrokerFilter& filter = {});
-  // Those that have the topic. A Failure if one of its brokers has none at the moment.
+  // Returns the masters that have the topic. Fails if one of its broker sets has no master.
   std::expected<std::vector<BrokerNode>, Failure> masters_of(std::string_view topic);
-  // The topic's route; the Failure for a topic that does not exist names the next step.
+  // Returns the topic's route. If the topic does not exist, the Failure suggests the next step.
   std::expected<protocol::TopicRouteData, Failure> route(std::string_view topic);
 
-  // A remark for people on stderr that does not make the command fail.
+  // Prints a warning on stderr. The command does not fail.
   void warn(std::string_view text);
 
  private:

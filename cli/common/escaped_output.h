@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The output of all commands passes through this stream, so that no text from a client can steer a
-// terminal. Tables and fields also escape line breaks, with printable().
+// The output of all commands passes through this stream, so that no text from a client can control
+// the terminal. Tables and fields also escape line breaks, with printable().
 #pragma once
 
 #include <ostream>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a command ends: its exit code, and when it failed, what went wrong and what to do next.
+// The result of a command: its exit code and, for a failure, the problem and the next step.
 #pragma once
 
 #include <expected>
@@ -14,10 +14,10 @@ namespace gantry::cli {
 // Part of the tool's interface: scripts rely on the numbers.
 enum class ExitCode : int {
   kOk = 0,
-  kFailed = 1,       // refused, damaged, or a part of it did not work
-  kUsage = 2,        // the command line makes no sense
+  kFailed = 1,       // rejected, corrupt, or partly failed
+  kUsage = 2,        // the command line is invalid
   kNotFound = 3,     // topic, group, message or directory does not exist
-  kUnreachable = 4,  // no answer from NameServer or broker
+  kUnreachable = 4,  // no response from a NameServer or broker
 };
 
 struct Failure {
@@ -33,7 +33,7 @@ using Outcome = std::expected<void, Failure>;
 
 ExitCode exit_code_of(ErrorCode code);
 
-// With the hint that fits the error, unless `hint` says it better.
+// Uses the default hint for the error, unless `hint` is given.
 std::unexpected<Failure> fail(const Error& error, std::string hint = {});
 std::unexpected<Failure> fail(ExitCode code, Cause cause, std::string message,
                               std::string hint = {});

@@ -52,7 +52,7 @@ std::expected<GroupMembers, Failure> collect_members(Context& context, const std
   for (const BrokerNode& node : masters) {
     auto consumers = context.broker(node.address).consumers(group);
     if (!consumers) {
-      if (consumers.error().code == ErrorCode::kNotFound) continue;  // nobody is online there
+      if (consumers.error().code == ErrorCode::kNotFound) continue;  // no member is online there
       return fail(consumers.error());
     }
     all.type = consumers->consume_type;
@@ -84,7 +84,7 @@ std::string_view model_text(const GroupMembers& members) {
 QueueOwners collect_owners(Context& context, const std::string& group, const GroupMembers& members,
                            const std::vector<BrokerNode>& masters) {
   QueueOwners owners;
-  if (members.model == protocol::MessageModel::kBroadcasting) return owners;  // all have all
+  if (members.model == protocol::MessageModel::kBroadcasting) return owners;  // no exclusive owners
   using Clock = std::chrono::steady_clock;
   auto patience = std::chrono::milliseconds(context.options.timeout_ms);
   for (const protocol::ClientConnection& member : members.members) {
@@ -114,7 +114,8 @@ std::expected<protocol::ConsumeStats, Failure> collect_stats(
   for (const BrokerNode& node : masters) {
     auto stats = context.broker(node.address).consume_stats(group, topic);
     if (!stats) {
-      if (stats.error().code == ErrorCode::kNotFound) continue;  // this broker has neither
+      // the broker has no such group or topic
+      if (stats.error().code == ErrorCode::kNotFound) continue;
       return fail(stats.error());
     }
     all.offset_table.merge(stats->offset_table);

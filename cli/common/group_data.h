@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the brokers together know about consumer groups.
+// Collects information about consumer groups from all brokers.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 namespace gantry::cli {
 
 struct GroupInfo {
-  protocol::SubscriptionGroupConfig config;  // of the first broker that knows the group
+  protocol::SubscriptionGroupConfig config;  // from the first broker that knows the group
   std::vector<BrokerNode> brokers;           // masters that know it
 };
 using GroupMap = std::map<std::string, GroupInfo, std::less<>>;
@@ -27,7 +27,7 @@ using GroupMap = std::map<std::string, GroupInfo, std::less<>>;
 std::expected<GroupMap, Failure> collect_groups(Context& context,
                                                 const std::vector<BrokerNode>& masters);
 std::expected<GroupInfo, Failure> find_group(Context& context, std::string_view group);
-// Groups that every broker has for itself.
+// Whether `group` is one of every broker's built-in groups.
 bool is_system_group(std::string_view group);
 
 struct GroupMembers {
@@ -42,13 +42,13 @@ std::expected<GroupMembers, Failure> collect_members(Context& context, const std
 std::string_view type_text(const GroupMembers& members);
 std::string_view model_text(const GroupMembers& members);
 
-// The member that has a queue, and when it last pulled from it; 0: not yet.
+// The member that owns a queue, and the time of its last pull (0 if it has not pulled yet).
 struct QueueOwner {
   std::string client_id;
   std::int64_t last_pull_ms = 0;
 };
-// As the members say themselves. `silent` counts those that do not; they hold up the command no
-// longer than one answer may take.
+// The owners as the members report them. `silent` counts the members that do not respond; together
+// they delay the command by at most one request timeout.
 struct QueueOwners {
   protocol::MessageQueueMap<QueueOwner> queues;
   std::size_t silent = 0;
@@ -64,11 +64,11 @@ std::int64_t total_lag(const protocol::ConsumeStats& stats);
 std::int64_t total_offset_difference(const protocol::ConsumeStats& stats);
 bool is_lag_estimated(const protocol::ConsumeStats& stats);
 
-// In a request, attributes are changes.
+// Converts the attributes to the form of a request, which lists them as changes.
 protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config);
 
-// The subject of a quota for which the group has lately waited at one of these brokers. Empty:
-// there is none, or no broker says.
+// Returns the subject of a quota that has recently throttled the group on one of these brokers.
+// Empty if there is none, or if no broker reports it.
 std::string throttling_quota(Context& context, const std::string& group,
                              const std::vector<BrokerNode>& brokers);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a command that asks only leaders has left out.
+// Finds the broker sets that a command misses if it asks only leaders.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace gantry::cli {
 
-// One member of each broker set that is registered, but has no leader. By the set's name.
+// Returns one member of each registered broker set that has no leader, by set name.
 inline std::map<std::string, BrokerNode> sets_without_leader(Context& context) {
   std::map<std::string, BrokerNode> sets;
   const std::vector<BrokerNode> nodes = context.brokers().value_or(std::vector<BrokerNode>());

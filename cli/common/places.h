@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Places in a topic as people name them: queues ("broker-a:3") and positions ("earliest",
-// "15m ago", "offset:100"), and the offsets they mean.
+// Parses queues ("broker-a:3") and positions ("earliest", "15m ago", "offset:100") as users write
+// them, and resolves the positions to offsets.
 #pragma once
 
 #include <cstdint>
@@ -22,11 +22,11 @@ Result<QueueName> parse_queue_name(std::string_view text);
 struct Place {
   enum class Kind : std::uint8_t { kEarliest, kLatest, kTime, kOffset };
   Kind kind = Kind::kEarliest;
-  std::int64_t value = 0;  // of kTime in Unix ms, of kOffset
+  std::int64_t value = 0;  // Unix ms for kTime, the offset for kOffset
 };
 Result<Place> parse_place(std::string_view text, std::int64_t now_ms);
 
-// The offset the place means in one queue; asks its broker.
+// Resolves the place to an offset in one queue by asking its broker.
 Result<std::int64_t> offset_of(client::Broker& broker, const protocol::MessageQueue& queue,
                                const Place& place);
 

@@ -16,8 +16,8 @@ struct Profile {
 };
 
 struct Profiles {
-  std::string path;     // empty: the environment names no home directory
-  std::string current;  // empty: none
+  std::string path;     // empty if the environment names no home directory
+  std::string current;  // empty if no profile is current
   std::map<std::string, Profile> by_name;
 };
 

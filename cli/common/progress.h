@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One line on stderr that shows how long work goes on; only when a person watches. Not thread-safe.
+// A progress line on stderr for long-running work, shown only on a terminal. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -16,11 +16,11 @@ class Progress {
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  // Whether the next update() would be shown: at most five a second.
+  // Whether the next update() would be shown. At most five per second are.
   bool due();
   // Replaces the line.
   void update(std::string_view text);
-  // Takes the line away, so that output can follow.
+  // Erases the line, so that other output can follow.
   void clear();
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells a broker that refuses the user from one that does not respond.
+// Distinguishes a broker that denies access from one that does not respond.
 #pragma once
 
 #include <string>

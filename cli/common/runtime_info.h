@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads what a broker reports of itself (GET_BROKER_RUNTIME_INFO): keys with texts.
+// Reads the key-value pairs that a broker reports about itself (GET_BROKER_RUNTIME_INFO).
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A terminal as a page that is drawn again and again, and keys that come one by one. The terminal
-// is as it was before when the object is gone. Used from one thread.
+// A full-screen terminal page that is redrawn repeatedly, with input of single keys. The destructor
+// restores the terminal. Used from one thread.
 #pragma once
 
 #include <chrono>
@@ -18,9 +18,9 @@ class Screen {
   Screen& operator=(const Screen&) = delete;
 
   virtual std::size_t lines() const = 0;
-  // Shows this instead of what was there. Lines that are too long are cut.
+  // Replaces the screen's contents. Lines that are too long are cut off.
   virtual void show(std::string_view page) = 0;
-  // Waits for a key. nullopt: none came, or the user wants to stop.
+  // Waits for a key. Returns nullopt on a timeout or if the user stops the command.
   virtual std::optional<char> key(std::chrono::milliseconds wait) = 0;
 };
 

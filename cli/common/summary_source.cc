@@ -27,7 +27,7 @@ std::string SummarySource::Names::take_batch(const std::string& name) {
   return text;
 }
 
-// After any failure, the single requests tell which name it concerns.
+// After any failure, the per-name requests reveal which name caused it.
 void SummarySource::ask(const protocol::SummariesHeader& wanted) {
   if (wanted.topics.empty() && wanted.groups.empty()) return;
   auto answer = context_.broker(address_).summaries(wanted);

@@ -20,7 +20,7 @@ class SummarySource {
                 std::vector<std::string> groups, bool with_ages);
 
   Result<protocol::TopicSummary> topic(const std::string& name);
-  // nullopt: the caller has to use the requests of RocketMQ.
+  // Returns nullopt if the caller must fall back to RocketMQ's requests.
   std::optional<protocol::GroupSummary> group(const std::string& name);
 
  private:
@@ -28,7 +28,7 @@ class SummarySource {
     std::vector<std::string> all;
     std::size_t next = 0;  // where the search for a name begins
 
-    // `name` and those that follow it, as a header field. Empty: it is out of order.
+    // Returns `name` and the following names as a header field. Empty if `name` is out of order.
     std::string take_batch(const std::string& name);
   };
 

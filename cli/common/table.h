@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Aligned columns for people.
+// Aligned columns for human-readable output.
 #pragma once
 
 #include <string>

@@ -15,8 +15,8 @@
 namespace gantry::cli {
 namespace {
 
-// The second page of the terminal, so that the first one keeps what was there; no line breaks by
-// themselves, no cursor. And back.
+// kEnter switches to the alternate screen, which preserves the main one, and turns off line
+// wrapping and the cursor. kLeave undoes this.
 constexpr std::string_view kEnter = "\x1b[?1049h\x1b[?7l\x1b[?25l";
 constexpr std::string_view kLeave = "\x1b[?25h\x1b[?7h\x1b[?1049l";
 constexpr std::string_view kToTop = "\x1b[H";
@@ -24,16 +24,16 @@ constexpr std::string_view kEraseRestOfLine = "\x1b[K";
 constexpr std::string_view kEraseRestOfPage = "\x1b[J";
 constexpr std::size_t kLinesOtherwise = 24;
 
-termios before_screen{};         // as the terminal was
-std::atomic<bool> taken{false};  // by a screen
+termios before_screen{};         // the original terminal settings
+std::atomic<bool> taken{false};  // true while a screen exists
 
 }  // namespace
 
 TerminalScreen::TerminalScreen(int stop_fd) : stop_fd_(stop_fd) {
   if (::tcgetattr(STDIN_FILENO, &before_screen) != 0) return;
   taken = true;
-  // Keys come at once and are not shown. Ctrl-C stays a signal; Ctrl-Z would leave the shell on
-  // this page.
+  // Keys arrive unbuffered and without echo. Ctrl-C stays a signal. Ctrl-Z is disabled because it
+  // would leave the shell on the alternate screen.
   termios keys = before_screen;
   keys.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
   keys.c_cc[VSUSP] = _POSIX_VDISABLE;
@@ -61,7 +61,7 @@ void TerminalScreen::show(std::string_view page) {
     const std::size_t end = std::min(page.find('\n'), page.size());
     out.append(page.substr(0, end)).append(kEraseRestOfLine);
     page.remove_prefix(std::min(end + 1, page.size()));
-    if (!page.empty()) out += '\n';  // none behind the last line: the page would move up
+    if (!page.empty()) out += '\n';  // a final newline would scroll the page
   }
   std::cout << out << kEraseRestOfPage << std::flush;
 }

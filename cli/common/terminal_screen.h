@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The terminal at stdin and stdout as a Screen, by the control sequences of xterm that every
-// terminal of today knows. One at a time.
+// A Screen on stdin and stdout. It uses the xterm control sequences that every modern terminal
+// supports. Only one may exist at a time.
 #pragma once
 
 #include "cli/common/screen.h"
@@ -9,7 +9,7 @@ namespace gantry::cli {
 
 class TerminalScreen final : public Screen {
  public:
-  // `stop_fd` can be read when the user wants to stop.
+  // `stop_fd` becomes readable when the user wants to stop.
   explicit TerminalScreen(int stop_fd);
   ~TerminalScreen() override;
 
@@ -17,8 +17,8 @@ class TerminalScreen final : public Screen {
   void show(std::string_view page) override;
   std::optional<char> key(std::chrono::milliseconds wait) override;
 
-  // Makes the terminal what it was before, if there is a screen. Any thread: for a process that
-  // ends at once.
+  // Restores the terminal if a screen exists. Callable from any thread, for a process that is about
+  // to exit immediately.
   static void give_back();
 
  private:

@@ -34,7 +34,7 @@ struct Unit {
   std::int64_t factor;
 };
 
-// A number and a unit from the list, as a product that does not overflow.
+// Parses a number followed by one of `units`, and returns their product unless it overflows.
 std::optional<std::int64_t> number_with_unit(std::string_view text, std::span<const Unit> units) {
   const std::string lowered = lower(trim(text));
   const std::size_t digits = lowered.find_first_not_of("0123456789");
@@ -60,7 +60,7 @@ constexpr std::array kByteUnits = {
     Unit{"kib", 1 << 10}, Unit{"m", 1 << 20},    Unit{"mb", 1 << 20},   Unit{"mib", 1 << 20},
     Unit{"g", 1LL << 30}, Unit{"gb", 1LL << 30}, Unit{"gib", 1LL << 30}};
 
-// Exactly `width` digits at the front of `text`, taken off.
+// Consumes exactly `width` digits from the front of `text`.
 std::optional<int> take_digits(std::string_view& text, std::size_t width) {
   if (text.size() < width) return std::nullopt;
   const auto value = parse_integer<std::int64_t>(text.substr(0, width));

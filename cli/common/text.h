@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Texts for people and what people type: numbers, sizes, durations, times, bytes. Pure functions
+// Formats and parses human-readable numbers, sizes, durations, times and bytes. Pure functions,
 // except where a clock or the time zone is named.
 #pragma once
 
@@ -13,9 +13,9 @@
 
 namespace gantry::cli {
 
-// `text` with everything a terminal could act on escaped as \xNN; well-formed UTF-8 stays.
+// Escapes every byte that a terminal could act on as \xNN. Well-formed UTF-8 is kept.
 std::string printable(std::string_view text);
-// Characters, not bytes.
+// Counts characters, not bytes.
 std::size_t display_width(std::string_view utf8);
 bool is_utf8(std::string_view bytes);
 
@@ -34,7 +34,7 @@ std::string format_permission(std::int32_t bits);
 
 // "rw", "r", "w" or the number of RocketMQ (2, 4, 6).
 Result<std::int32_t> parse_permission(std::string_view text);
-// "250ms", "10s", "5m", "2h", "1d"; no unit: seconds.
+// "250ms", "10s", "5m", "2h", "1d". A number without a unit means seconds.
 Result<std::chrono::milliseconds> parse_duration(std::string_view text);
 // "512", "4k", "1MiB", "1m": binary units.
 Result<std::int64_t> parse_bytes(std::string_view text);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the brokers together know about topics.
+// Collects information about topics from all brokers.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,7 @@
 namespace gantry::cli {
 
 struct ListedTopic {
-  protocol::TopicConfig config;  // of the first broker that has it
+  protocol::TopicConfig config;  // from the first broker that has the topic
   std::vector<std::pair<std::string, protocol::TopicConfig>> brokers;
   bool system = false;
 };
@@ -25,7 +25,7 @@ using TopicMap = std::map<std::string, ListedTopic, std::less<>>;
 
 std::expected<TopicMap, Failure> collect_topics(Context& context,
                                                 const std::vector<BrokerNode>& masters);
-// Without those of the system, and those that consumer groups have for themselves.
+// Removes the system topics and those that belong to consumer groups.
 void keep_own_topics(TopicMap& topics);
 
 inline constexpr std::string_view kMessageType = "message.type";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Waiting that ends when the user wants to stop.
+// Waits that end early when the user stops the command.
 #pragma once
 
 #include <chrono>
@@ -9,7 +9,7 @@
 
 namespace gantry::cli {
 
-// False when stopped before the time has come.
+// Returns false if `stop` is requested first.
 inline bool sleep_until(const std::stop_token& stop, std::chrono::steady_clock::time_point when) {
   std::mutex mutex;
   std::condition_variable_any wake;
@@ -18,8 +18,8 @@ inline bool sleep_until(const std::stop_token& stop, std::chrono::steady_clock::
   return !stop.stop_requested();
 }
 
-// For what gives no notice of a change (a table at a NameServer): asks again every `period` until
-// `ready` says yes. False when the time is over or the user wants to stop.
+// Polls `ready` every `period`, for state that sends no notification (such as a NameServer's
+// table). Returns false on a timeout or if the user stops the command.
 template <class Ready>
 bool wait_until(const std::stop_token& stop, std::chrono::milliseconds timeout,
                 std::chrono::milliseconds period, Ready&& ready) {

@@ -52,7 +52,7 @@ class AdminFlags {
     if (!value) problem_ = fmt::format("{} ({}) is required", letter, name);
     return value.value_or("");
   }
-  // Leaves `value` as it is without the option.
+  // Leaves `value` unchanged if the option is absent.
   template <class Value>
   void read(const char* letter, const char* name, Value& value) {
     const auto text = take(letter, name);
@@ -66,7 +66,7 @@ class AdminFlags {
         problem_ = fmt::format("{} {}: expected a whole number", letter, *text);
     }
   }
-  // After all options have been taken.
+  // Call after all options have been taken.
   Outcome check() const {
     if (!values_.empty()) return bad_usage(values_.begin()->first + " is not supported here");
     return problem_.empty() ? Outcome() : bad_usage(problem_);

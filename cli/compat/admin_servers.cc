@@ -15,7 +15,7 @@
 namespace gantry::cli {
 namespace {
 
-// The broker of -b, which has no name here; or else the brokers of -c, or of all clusters.
+// Returns the broker of -b (without a name), or else the brokers of -c or of all clusters.
 std::expected<std::vector<BrokerNode>, Failure> chosen_brokers(Context& context,
                                                                AdminFlags& flags) {
   const auto address = flags.take("-b", "--brokerAddr"),

@@ -129,7 +129,7 @@ Outcome admin_topic_list(Context& context, AdminFlags& flags) {
     return {};
   }
   print_line(context, "{:<20}  {:<48}  {}", "#Cluster Name", "#Topic", "#Consumer Group");
-  bool asks_brokers = true;  // until one fails: the NameServer alone knows the other columns
+  bool asks_brokers = true;  // until one fails; the other columns need only the NameServer
   for (const std::string& topic : topics) {
     if (belongs_to_a_group(topic)) continue;
     const auto route = context.route(topic);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Passes TCP connections on to another address, unchanged. Each takes two threads, which suits
-// development.
+// Forwards TCP connections unchanged to another address. Each takes two threads, which is
+// acceptable for development.
 #pragma once
 
 #include <cstdint>

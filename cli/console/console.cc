@@ -17,7 +17,7 @@ namespace gantry::cli {
 namespace {
 
 constexpr Logger kLog("console");
-// Pages show no more of a body, and ask for 25 messages every second.
+// Pages show at most this much of a body, and request 25 messages every second.
 constexpr std::size_t kShownBodyBytes = 64 << 10;
 constexpr std::size_t kLoggedWordBytes = 300;
 
@@ -50,8 +50,8 @@ http::Response refusal(const Failure& failure) {
   return refusal(status, failure.text());
 }
 
-// A foreign site can point its own name at our address, and the browser would let it read the
-// answers. It cannot do that with an IP address in place of a name.
+// Prevents DNS rebinding: a foreign site can point its own name at our address, and the browser
+// would let it read the responses. That is not possible with an IP address.
 bool is_our_host(std::string_view host, const std::vector<std::string>& ours) {
   if (host.starts_with('[')) return true;
   const std::string name(host.substr(0, host.find(':')));
@@ -60,7 +60,7 @@ bool is_our_host(std::string_view host, const std::vector<std::string>& ours) {
          std::ranges::find(ours, name) != ours.end();
 }
 
-// As web/login.js knows them.
+// The names that web/login.js expects.
 std::string_view login_name(Login login) {
   constexpr auto kNames = std::to_array<std::string_view>({"nothing", "address", "token", "user"});
   return kNames.at(static_cast<std::size_t>(login));

@@ -31,11 +31,11 @@ class Console {
   static constexpr int kWorkers = 4;
   static constexpr int kThreads = kWorkers + 2;
 
-  // `context` must outlive the console, and its options must stay as they are.
+  // `context` must outlive the console, and its options must not change.
   Console(const Context& context, ConsoleOptions options);
 
-  // Returns the address to open. With Login::kAddress that logs in, and if the usual port is taken,
-  // the console takes any free one.
+  // Returns the URL to open. With Login::kAddress, the URL logs the user in, and the console falls
+  // back to any free port if the usual one is taken.
   Result<std::string> listen();
   void stop() { server_.stop(); }
 

@@ -16,7 +16,7 @@ struct ConsoleArguments {
   std::string token_file;
   tls::OwnFiles tls;
 
-  // It is a service for several people, and what it prints goes into a log.
+  // Whether the console is a service for several people, whose output goes into a log.
   bool is_shared() const {
     return users || !token_file.empty() || console.address != ConsoleOptions().address;
   }

@@ -26,7 +26,7 @@ Outcome add_body_parameters(const std::string& body, Parameters& parameters) {
   if (!object.is_object()) return malformed();
   for (const auto& [name, values] : object.items()) {
     if (!values.is_string() && !values.is_array()) return malformed();
-    for (const auto& value : values) {  // a string is a range of itself
+    for (const auto& value : values) {  // iterating over a string yields that string
       if (!value.is_string()) return malformed();
       parameters.emplace(name, value.get<std::string>());
     }
@@ -58,13 +58,13 @@ std::expected<std::string, Failure> take_input(ConsoleQuestion::Input input,
   return text;
 }
 
-// From there, `consume` would wait for new messages and keep its worker.
+// From the end of a queue, `consume` would wait for new messages and occupy its worker.
 bool is_the_end(std::string_view from) {
   const auto place = parse_place(from, system_clock().wall_ms());
   return place && place->kind == Place::Kind::kLatest;
 }
 
-// A search keeps one of the few workers until it has used its budget.
+// A search occupies one of the few workers until it has used its budget.
 constexpr int kRequestBudgetMax = 100'000;
 
 bool is_small_budget(std::string_view text) {

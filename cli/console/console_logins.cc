@@ -55,7 +55,7 @@ Outcome ConsoleLogins::check_password(const access::Credentials& user, Context& 
   for (const BrokerNode& node : nodes) {
     if (agreeing.contains(node.name)) continue;
     const auto answer = as_user.broker(node.address).runtime_info();
-    // A broker looks at the rules only after it has accepted the password.
+    // A broker checks the rules only after it has accepted the password.
     if (answer || cause_of(answer.error()) == Cause::kNotAllowed) {
       agreeing.insert(node.name);
     } else if (answer.error().code == ErrorCode::kInvalidArgument) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds out who asks the console (ADR 0025). There are no sessions: each request shows a token or a
-// password, so any of several consoles can answer it. Any thread.
+// Authenticates the console's requests (ADR 0025). There are no sessions: each request presents a
+// token or a password, so any of several consoles can serve it. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +16,9 @@
 
 namespace gantry::cli {
 
-// What people log in with.
+// The login method.
 enum class Login : std::uint8_t {
-  kNothing,  // nobody can
+  kNothing,  // nobody can log in
   kAddress,  // the printed address, which contains a token
   kToken,
   kUser,  // name and password of a user of the brokers
@@ -26,20 +26,20 @@ enum class Login : std::uint8_t {
 
 struct Viewer {
   bool is_logged_in = false;
-  access::Credentials user{};  // empty: the console's own user, if it has one
+  access::Credentials user{};  // if empty, the console's own user (if any)
 };
 
 class ConsoleLogins {
  public:
   // Brokers lock out an address after 100 wrong signatures in a minute, and the console may share
-  // its address with the operator. So it gives up much earlier, whoever has guessed.
+  // its address with the operator. Its own limit is therefore much lower, and counts all visitors.
   static constexpr std::uint32_t kWrongPasswordsMax = 20;
 
   ConsoleLogins(Login login, http::Tokens tokens) : login_(login), tokens_(std::move(tokens)) {}
 
   Login login() const { return login_; }
 
-  // Brokers are asked through `context` whether a password is right.
+  // Verifies a password by asking the brokers through `context`.
   std::expected<Viewer, Failure> viewer_of(const http::Request& request, Context& context);
 
  private:

@@ -41,7 +41,7 @@ Result<void> DemoService::consume() {
   ++rounds_;
   for (const std::string& topic : topics_) {
     const auto route = context_.route(topic);
-    if (!route) continue;  // not there yet, or deleted: the shop says so
+    if (!route) continue;  // not created yet, or deleted; the shop reports it
     // Each queue comes first in turn, so that a quota starves none of them.
     const auto queues = client::readable_queues(topic, *route);
     for (std::size_t i = 0; i < queues.size(); ++i) {
@@ -53,7 +53,7 @@ Result<void> DemoService::consume() {
 
 Result<void> DemoService::consume(const client::QueueAddress& at) {
   client::Broker broker = context_.broker(at.address);
-  // Asked each time, so that the group can be moved.
+  // Fetched each time, so that a reset of the group's offset takes effect.
   const auto offset = GANTRY_TRY(broker.consumer_offset(options_.group, at.queue));
   const auto hanging = hanging_at_.find(at.queue);
   if (hanging != hanging_at_.end() && offset == hanging->second) return {};

@@ -17,19 +17,19 @@ class DemoService {
   enum class Verdict : std::uint8_t {
     kDone,
     kFailed,  // the message is delivered twice more, and then becomes a dead letter
-    kHangs,   // its queue stands still until somebody resets the group's offset
+    kHangs,   // its queue stalls until somebody resets the group's offset
   };
   struct Options {
     std::string group, topic;
     std::string tags = "*";
-    std::function<Verdict(const client::Message&)> work{};  // empty: every message succeeds
+    std::function<Verdict(const client::Message&)> work{};  // if empty, all messages succeed
   };
 
   // `context` must outlive the service.
   DemoService(Context& context, const std::string& broker, Options options);
 
   Result<void> send_heartbeat();
-  // Consumes some of what is waiting. Another thread may call it, if only that one uses `context`.
+  // Consumes some pending messages. Another thread may call it, if only that one uses `context`.
   Result<void> consume();
 
  private:

@@ -8,7 +8,7 @@
 
 namespace gantry::cli {
 
-// Runs until the user wants to stop. What fails meanwhile is reported, and the shop goes on.
+// Runs until the user stops it. Failures are reported, and the shop continues.
 Outcome run_demo_shop(Context& context, const std::string& broker);
 
 }  // namespace gantry::cli

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry doctor: what is wrong with a cluster, or soon will be.
+// gantry doctor: reports a cluster's current and imminent problems.
 #include <fmt/core.h>
 
 #include <algorithm>

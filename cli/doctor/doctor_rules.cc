@@ -24,7 +24,7 @@ using enum Severity;
 using Findings = std::vector<Finding>;
 
 constexpr std::int64_t kClockSpreadMsMax = 2000;
-constexpr std::int64_t kSkewMessagesMin = 1000;  // fewer are uneven by chance
+constexpr std::int64_t kSkewMessagesMin = 1000;  // smaller samples are uneven by chance
 constexpr std::int64_t kSkewFactor = 4;
 
 // The doctor also examines Apache RocketMQ, which has no such key.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says what is wrong with a cluster, or soon will be. A pure function.
+// Diagnoses a cluster's current and imminent problems. A pure function.
 #pragma once
 
 #include <cstdint>
@@ -26,13 +26,13 @@ struct Finding {
   std::string remedy;
 };
 
-// Says that the examination of `subject` has stopped at a limit.
+// Reports that the examination of `subject` has stopped at a limit.
 inline Finding limit_reached(Subject subject, std::string what) {
   return {Severity::kAdvice, "limit-reached", std::move(subject), std::move(what),
           "The findings may be incomplete."};
 }
 
-// The most severe ones come first. `patience_ms`: how long a message may wait for a consumer.
+// Returns the most severe findings first. A message may wait `patience_ms` for a consumer.
 std::vector<Finding> diagnose(const Survey& survey, std::int64_t patience_ms);
 
 }  // namespace gantry::cli

@@ -27,14 +27,14 @@
 namespace gantry::cli {
 namespace {
 
-// An answer that takes longer says nothing about the broker's clock.
+// A slower response is useless for estimating the broker's clock.
 constexpr std::int64_t kClockAnswerMsMax = 500;
 // A broker reads messages to explain a group.
 constexpr std::size_t kExplainedGroupsMax = 100;
 constexpr std::int64_t kDiscardedReadMax = 100;  // for each broker set
 
-// Brokers do not tell their time, but when they started and for how long they have been running:
-// "[ 0 days, 1 hours, 2 minutes, 3 seconds ]".
+// Brokers do not report their time, only their start time and their uptime: "[ 0 days, 1 hours, 2
+// minutes, 3 seconds ]".
 std::optional<std::int64_t> time_of(const RuntimeInfo& info) {
   std::istringstream text{std::string(value_of(info, "runtime"))};
   std::string word;
@@ -95,7 +95,7 @@ class Surveyor {
   }
 
  private:
-  // Notes a gap if there is no answer.
+  // Records a gap if the request has failed.
   bool known(const auto& answer, const Subject& subject) {
     if (!answer) survey_.gaps.push_back({subject, answer.error().message});
     return answer.has_value();
@@ -323,7 +323,7 @@ class Surveyor {
 
   Context& context_;
   Survey survey_;
-  std::vector<BrokerNode> leaders_;                            // that answer
+  std::vector<BrokerNode> leaders_;                            // those that respond
   std::map<std::string, SummarySource, std::less<>> sources_;  // by broker set
   std::map<std::string, std::string, std::less<>> throttled_;  // see QuotaList
   std::set<std::string> with_open_transactions_;               // broker sets

@@ -27,24 +27,24 @@ inline constexpr std::int64_t kOldBacklogMs = 15'000;
 
 struct BrokerFacts {
   BrokerNode node{};
-  std::string error{};  // not empty: it does not answer, and nothing else is known
+  std::string error{};  // if set, the broker did not respond and nothing else is known
   double disk_percent = 0;
-  std::optional<std::int64_t> clock_ahead_ms{};  // of our own clock, to about half a second
+  std::optional<std::int64_t> clock_ahead_ms{};  // relative to our clock, within about 0.5 s
   std::map<std::string, std::string, std::less<>> settings{};
-  std::optional<membership_client::SetState> set{};  // only leaders of Gantry tell it
+  std::optional<membership_client::SetState> set{};  // only Gantry leaders report it
   std::optional<protocol::TierStatus> tier{};        // only with tiered storage
   std::string damage{};                              // see TierStatus
   std::int64_t repairs = 0;
-  bool state_differs = false;  // from the leader's, at a comparison since its start
+  bool state_differs = false;  // differed from the leader's in a comparison since its start
   std::vector<protocol::ReachedLimit> reached_limits{};
 };
 
 struct TopicFacts {
   std::string name{};
-  std::vector<std::int64_t> messages{};  // stored, for each queue
-  std::int32_t unreadable_queues = 0;    // producers write to them all the same
+  std::vector<std::int64_t> messages{};  // stored messages per queue
+  std::int32_t unreadable_queues = 0;    // producers still write to them
   bool uneven_by_design = false;
-  std::size_t writable_sets = 0, deduplicating_sets = 0;  // the latter are among the former
+  std::size_t writable_sets = 0, deduplicating_sets = 0;  // the latter are a subset of the former
   std::map<std::string, std::string, std::less<>> attributes{};
 };
 
@@ -57,11 +57,11 @@ struct GroupFacts {
   std::string throttled_by{};   // the subject of a quota
   bool is_receiving = false;
   bool has_symptoms = false;                   // see GroupSummary
-  std::vector<protocol::LagReason> reasons{};  // of all broker sets
+  std::vector<protocol::LagReason> reasons{};  // from all broker sets
   std::set<std::string> notes{};               // why reasons can be missing
   bool pops = false;
-  bool is_unused = false;          // offline and without topics; only survey_group() finds out
-  std::string shared_client_id{};  // of several members that divide the queues among themselves
+  bool is_unused = false;          // offline and without topics; set only by survey_group()
+  std::string shared_client_id{};  // used by several members that share out the queues
   std::map<std::string, std::set<std::string>> filters{};  // the members' expressions, by topic
 };
 
@@ -91,15 +91,15 @@ struct Survey {
     Subject subject;
     std::string why;
   };
-  std::vector<Gap> gaps{};              // what could not be examined
+  std::vector<Gap> gaps{};              // parts that could not be examined
   std::size_t unexplained_groups = 0;   // online groups whose symptoms were not requested
   std::vector<client::SiteSet> site{};  // empty without siteName
   std::map<std::string, NameConflict> name_conflicts{};  // one for each brokerName
   std::set<std::string> absent_sets{};
 };
 
-// Changes nothing. Fails only if no NameServer tells of any broker or standby member, or if
-// the user may examine no broker.
+// Changes nothing. Fails only if no NameServer reports any broker or standby member, or if the user
+// is not allowed to examine any broker.
 std::expected<Survey, Failure> survey_cluster(Context& context);
 // Covers only this group and its dead letters, and needs no permission beyond them.
 std::expected<Survey, Failure> survey_group(Context& context, const std::string& name);

@@ -21,7 +21,7 @@ const protocol::LagReason* first_reason(const GroupFacts& group, LagCause cause)
   return found == group.reasons.end() ? nullptr : &*found;
 }
 
-// Leaves out the queues that stand still for a reason which has its own finding.
+// Skips queues that are stalled for a reason which has its own finding.
 const protocol::LagReason* stuck_queue(const GroupFacts& group) {
   if (!group.throttled_by.empty()) return nullptr;
   for (const protocol::LagReason& one : group.reasons) {

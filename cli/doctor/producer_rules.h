@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The doctor's rules for what happens to producers: unfinished transactions, and quotas. Pure
-// functions.
+// The doctor's rules for producers: unfinished transactions and quotas. Pure functions.
 #pragma once
 
 #include "cli/doctor/doctor_rules.h"

@@ -29,13 +29,13 @@ MemberIds ids_of(const protocol::ConsumerConnection& members) {
   return ids;
 }
 
-// One look at the clients. It reads the ends of each target's queues once.
+// One survey of the clients. It reads the ends of each target's queues once.
 class ArrivalSurvey {
  public:
   ArrivalSurvey(Migration& migration, const client::Names& topics)
       : migration_(migration), topics_(topics) {}
 
-  // `known_broadcasters` are members of an earlier look. They must not stop before they arrive.
+  // `known_broadcasters` are members seen in an earlier survey. They must not stop before arriving.
   Result<std::optional<std::string>> check_group(const std::string& group,
                                                  const client::Names& topics_with_offsets,
                                                  MemberIds& known_broadcasters) {

@@ -16,7 +16,7 @@ struct MigratedUser {
 };
 using MigratedUsers = std::map<std::string, MigratedUser>;
 
-// In a form that does not depend on their order.
+// Returns the rules in a form that does not depend on their order.
 std::set<std::string> rule_lines(const protocol::AclInfo& acl) {
   std::set<std::string> lines;
   for (const protocol::AclPolicyInfo& policy : acl.policies) {

@@ -20,7 +20,7 @@ using HoldingKind = Holding::Kind;
 // Apache's proxies broadcast their heartbeats to each other. An old one is of no use.
 constexpr std::string_view kProxySyncGroup = "CID_DefaultHeartBeatSyncerTopic";
 
-// The messages of a queue from `offset` on.
+// Counts the messages of a queue from `offset` on.
 Result<std::int64_t> count_from(client::Broker& broker, std::string_view topic, std::int32_t id,
                                 std::int64_t offset) {
   const protocol::MessageQueue queue{std::string(topic), {}, id};
@@ -54,8 +54,7 @@ Result<void> add_unacknowledged(const client::Broker& broker, std::int64_t now_m
   return {};
 }
 
-// The offset of a revive queue stops at the last POP that is done, so the acks after it do not
-// count.
+// A revive queue's offset stops at the last completed POP, so the acks after it are not counted.
 Result<std::int64_t> count_unmatched(client::Broker& broker, const protocol::MessageQueue& queue,
                                      std::int64_t offset) {
   for (;;) {

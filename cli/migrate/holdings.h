@@ -42,12 +42,12 @@ struct Holding {
   std::int64_t count = 0;
   std::string topic{}, group{};
   Obstacle obstacle = Obstacle::kNone;
-  std::string broker{};  // only of the kinds that are a topic's messages
+  std::string broker{};  // set only for kinds that count a topic's messages
 
   std::string_view kind_name() const { return kKindNames[static_cast<std::size_t>(kind)]; }
   bool is_ignored(const IgnoredNames& ignored) const;
   std::string text() const;
-  // What the user must do. It is empty if waiting clears the holding.
+  // Returns the action that the user must take. Empty if waiting clears the holding.
   std::string remedy(bool is_back) const;
 };
 
@@ -73,7 +73,7 @@ struct BroadcastGroups {
 // Leaves out the stopped groups that the user ignores.
 BroadcastGroups find_broadcast_groups(const Migration& migration);
 
-// Either on purpose, or because the set that has taken the topic over is down.
+// This is either intended, or the set that has taken the topic over is down.
 bool is_writable_nowhere(const Migration& migration, const std::string& topic);
 
 // This is no snapshot: it can miss a message that is just moving from one kind to another.

@@ -17,7 +17,7 @@ std::string_view prefix_of(NameKind subject) {
   return kSubjectPrefixes[std::to_underlying(subject)];
 }
 
-// The options that say precisely what `value` can mean.
+// Returns one unambiguous --ignore option for each possible meaning of `value`.
 std::vector<std::string> meanings_of(const std::string& value, const IgnoredNames::Exists& exists) {
   std::vector<std::string> meanings;
   for (std::size_t i = 0; i < kSubjectPrefixes.size(); ++i) {

@@ -19,7 +19,7 @@ struct IgnoredNames {
   bool has(NameKind subject, std::string_view name) const;
 
   using Exists = std::function<bool(NameKind, const std::string& name)>;
-  // Fails for a name without a subject that fits several.
+  // Fails if a name without a kind matches several kinds.
   Result<void> check_unambiguous(const Exists& exists) const;
   std::vector<std::string> unknown(const Exists& exists) const;
 

@@ -25,7 +25,7 @@ struct MigrationSet : client::SetTables {
   std::vector<std::string> members{};  // addresses, including the leader's
   bool is_gantry = false;
   BrokerSettings settings{};
-  std::map<std::string, protocol::ConsumerConnection> online{};  // by group; only of sources
+  std::map<std::string, protocol::ConsumerConnection> online{};  // by group; only for sources
 
   bool is_retired() const { return settings.value("brokerPermission") == "4"; }
 };
@@ -55,7 +55,7 @@ struct Migration {
   // Reads the offsets again.
   Result<void> refresh_offsets(MigrationSet& set) const;
   Result<GrpcProducers> grpc_producers(const MigrationSet& set) const;
-  // What a consumer says of itself. A client that has not answered is not asked again.
+  // Returns a consumer's own report. A client that has not responded is not asked again.
   std::optional<protocol::ConsumerRunningInfo> report_of(const MigrationSet& set,
                                                          const std::string& group,
                                                          const std::string& client_id);
@@ -80,8 +80,8 @@ inline bool is_writable(const protocol::TopicConfig& topic) {
 inline bool is_readable(const protocol::TopicConfig& topic) {
   return (topic.perm & protocol::kPermRead) != 0;
 }
-// A topic has no permission before its switch on a target, and once drained on a source. Consumers
-// would otherwise spend their share, or their long polls, on queues that get nothing.
+// A topic has no permissions on a target before its switch, and on a source once it is drained.
+// Consumers would otherwise waste their share of queues, or their long polls, on idle queues.
 inline bool is_closed(const protocol::TopicConfig& topic) { return topic.perm == 0; }
 // While an ordered topic moves, its target has the permission "inherit" instead of "read".
 inline bool is_held(const protocol::TopicConfig& topic) {

@@ -11,7 +11,7 @@
 namespace gantry::cli {
 namespace {
 
-// The topics that several consumers of one group share, with the most of them.
+// Returns the topics that several consumers of one group share, each with the largest such count.
 SlowTopics shared_topics(const Migration& migration) {
   SlowTopics shared;
   for (const MigrationSet& source : migration.sources) {
@@ -59,10 +59,10 @@ Result<void> reopen_if_needed(const Migration& migration, MigrationSet& source) 
   return {};
 }
 
-// The topics of one source that may be closed soon, with Holdings::stored at the last look.
+// The topics of one source that may be closed soon, with Holdings::stored at the last check.
 using DrainingTopics = std::map<std::string, std::optional<std::int64_t>>;
 
-// Closes the topics that are drained and have got no message since the last look.
+// Closes the topics that are drained and have received no message since the last check.
 Result<void> close_still_topics(const Migration& migration, MigrationSet& source,
                                 DrainingTopics& draining) {
   GANTRY_TRY(migration.refresh_offsets(source));

@@ -20,7 +20,7 @@ enum class Drain : std::uint8_t { kDone, kSoon, kSlow };
 Drain drain_of(const std::string& topic, const Holdings& holdings, const AwaitedTopics& awaited,
                const IgnoredNames& ignored);
 
-// The number of new queues, in all, for a topic that drains slowly.
+// Returns the total number of new queues for a topic that drains slowly.
 std::int32_t queues_beside_old_ones(std::int32_t old_queues, std::size_t consumers);
 
 // The topics that will drain slowly, each with the most consumers that share it in one group.

@@ -8,7 +8,7 @@
 namespace gantry::cli {
 namespace {
 
-// Remoting consumers choose order in their code, so online members are asked until one says.
+// Remoting consumers choose ordering in their code, so ask online members until one reports it.
 std::optional<bool> consumes_in_order(Migration& migration, const std::string& group) {
   constexpr int kSilentMembersMax = 3;
   int silent = 0;

@@ -14,17 +14,17 @@ Result<void> copy_users(Migration& migration);
 // The names of the users that the brokers store.
 Result<client::Names> user_names(const Migration& migration);
 
-// Fails if a target's settings would break clients or weaken access control, or if it cannot take
+// Fails if a target's settings would break clients or weaken access control, or if it would reject
 // a group or a topic. Changes nothing.
 Result<void> check_copy(const Migration& migration);
 // Creates everything that the targets lack, users included. New topics are closed.
 Result<void> copy_metadata(Migration& migration);
 
-// Topics that have yet to move, each with the evidence.
+// Topics that have yet to move, each with the evidence that it is ordered.
 using OrderedTopics = std::map<std::string, std::string, std::less<>>;
 struct TopicOrder {
   OrderedTopics ordered;
-  OrderedTopics undecided;  // only the user can say
+  OrderedTopics undecided;  // only the user can decide these
 };
 Result<TopicOrder> find_ordered_topics(Migration& migration);
 

@@ -84,7 +84,7 @@ Result<void> stop_ordered_sends(Migration& migration, const std::string& topic) 
   return {};
 }
 
-// What the sources hold of these topics, except what the user ignores.
+// Returns the sources' holdings in these topics, except those that the user ignores.
 Result<Holdings> backlog_of(Migration& migration, MigrationSet& source,
                             const OrderedTopics& topics) {
   GANTRY_TRY(migration.refresh_offsets(source));
@@ -140,8 +140,8 @@ Result<void> check_groups_consume(Migration& migration, OrderedTopics topics) {
   }
 }
 
-// Brokers take sends for a read-only topic. So producers have stopped only when the old queues have
-// got nothing for the last quarter of the time that clients need to refresh their routes.
+// Brokers accept sends to a read-only topic. So producers count as stopped only when the old queues
+// have received nothing for the last quarter of the time that clients need to refresh their routes.
 Result<void> await_last_sends(Migration& migration, const OrderedTopics& topics) {
   const auto quarter = migration.options.settle / 4;
   migration.say("Waiting for the producers of ordered topics to stop; their sends fail meanwhile.");
@@ -274,7 +274,7 @@ Result<void> check_no_broadcast_is_stopped(const Migration& migration) {
       ignore_option(NameKind::kHolding, Holding{Holding::Kind::kStopped}.kind_name())));
 }
 
-// The topics that a source still takes sends for.
+// Returns the topics for which a source still accepts sends.
 client::Names topics_to_move(const Migration& migration) {
   client::Names topics;
   for (const MigrationSet& source : migration.sources) {
@@ -289,8 +289,8 @@ client::Names topics_to_move(const Migration& migration) {
   return topics;
 }
 
-// Makes the new queues readable, and closes them again unless all clients reach them. Of a topic
-// whose order is kept, only the set that will take its sends is opened.
+// Makes the new queues readable, and closes them again unless all clients reach them. For an
+// ordered topic, only the set that will receive its sends is opened.
 Result<void> open_for_consumers(Migration& migration, const client::Names& moving,
                                 const OrderedTopics& kept) {
   std::vector<TopicPart> opened;

@@ -79,7 +79,7 @@ void Mirror::note_hidden_pops(const Plan& plan, std::string_view why) {
                   plan.from_set, why));
 }
 
-// Their topics are not copied for now, so nobody must believe that the mirror has caught up.
+// The topics of such sources cannot be copied, so the mirror must not report that it has caught up.
 Outcome Mirror::note_leaderless_sources() {
   const auto members = GANTRY_TRY(clusters_.source.brokers());
   for (const BrokerNode& member : members) source_sets_.insert(member.name);

@@ -28,18 +28,18 @@ class Mirror {
   Mirror(MirroredClusters clusters, Choice choice)
       : clusters_(clusters), choice_(std::move(choice)) {}
 
-  // Learns of new topics, queues and leaders, and tries again with the topics that have failed.
+  // Discovers new topics, queues and leaders, and retries the topics that have failed.
   Outcome refresh();
-  // Learns of new messages.
+  // Checks the sources for new messages.
   void look();
   void copy_some();
   Outcome copy_groups();
 
   bool caught_up() const;
   std::int64_t copied() const { return copied_; }
-  // How many were chosen at the last refresh.
+  // The number of topics selected at the last refresh.
   std::size_t topics() const { return topics_; }
-  // Why topics have failed since the last call.
+  // Returns the errors of the topics that have failed since the last call.
   std::vector<Error> take_errors() { return std::exchange(errors_, {}); }
 
  private:
@@ -53,7 +53,7 @@ class Mirror {
   std::expected<std::vector<Plan>, Failure> make_plans();
   Outcome add_group_topics(const TopicMap& all, TopicMap& chosen) const;
   std::expected<BrokerNode, Failure> target_of(const BrokerNode& source) const;
-  // Drops the mirrors for which it fails.
+  // Drops the mirrors for which `step` fails.
   void for_each(const std::function<Result<void>(TopicMirror&)>& step);
   void failed(const Plan& plan, Error error);
 

@@ -69,7 +69,7 @@ Outcome connect_source(Context& source, const Context& target, const GlobalOptio
   return source.read_security();
 }
 
-// Returns whether there were any.
+// Returns whether there were any errors.
 bool tell_errors(Context& context, Mirror& mirror) {
   const std::vector<Error> errors = mirror.take_errors();
   for (const Error& error : errors) context.warn(numbered(error));

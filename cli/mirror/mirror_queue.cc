@@ -21,7 +21,7 @@ namespace {
 // Its value: "OFFSET NUMBER BORN_MS BROKER TOPIC:QUEUE".
 constexpr std::string_view kMark = client::kMirrorMark;
 constexpr std::string_view kProducerGroup = "gantry-mirror";
-constexpr int kPage = 32;  // what brokers answer to one pull by default
+constexpr int kPage = 32;  // a broker's default limit per pull
 constexpr std::size_t kBatchBytesMax = 256U << 10;
 constexpr std::int32_t kSysFlagInnerBatch = 1 << 7;  // the body consists of several messages
 
@@ -38,7 +38,7 @@ bool goes_alone(const client::Message& message) {
   return message.body.size() >= kBatchBytesMax || is_of_a_group(message);
 }
 
-// Consumers need these to know where a retry or dead letter comes from.
+// Consumers need these properties to know where a retry or dead letter comes from.
 void append_origin(const client::Message& message, std::string& properties) {
   constexpr std::array<std::string_view, 7> kNames = {protocol::property::kRetryTopic,
                                                       protocol::property::kOriginMessageId,
@@ -98,7 +98,7 @@ Result<std::int64_t> QueueMirror::copy_some(std::int64_t source_end) {
   return std::ssize(pulled.messages);
 }
 
-// Reads what has arrived at the target since we last knew its end.
+// Reads the messages that have arrived at the target since its end was last known.
 Result<void> QueueMirror::find_place() {
   client::Broker target = clusters_.target.broker(to_.address);
   const auto end = GANTRY_TRY(target.max_offset(to()));
@@ -114,13 +114,13 @@ Result<void> QueueMirror::find_place() {
     next_ = last->source_offset + 1;
     copies_ = last->number + 1;
   } else if (!target_end_) {
-    copies_ = begin;  // what retention has deleted holds no group back
+    copies_ = begin;  // copies deleted by retention must not hold a group back
   }
   target_end_ = end;
   return {};
 }
 
-// If the source has given the same offsets to other messages, we would skip these.
+// If the source has reused the offsets for other messages, resuming would skip those messages.
 Result<void> QueueMirror::check_original(const Mark& mark) {
   const auto pulled =
       GANTRY_TRY(clusters_.source.broker(from_.address).pull(from(), mark.source_offset, 1));
@@ -183,7 +183,7 @@ Result<std::string> QueueMirror::marked_properties(const client::Message& messag
                                                    std::int64_t number) const {
   if (!message.body_error.empty())
     return make_error(ErrorCode::kCorrupt, Cause::kMirrorStuck, message.body_error);
-  // The copy would get a checksum that hides the damage.
+  // The copy would get a new checksum that hides the corruption.
   if (!message.body_crc_valid)
     return make_error(ErrorCode::kCorrupt, Cause::kMirrorStuck,
                       "its body does not match its checksum");
@@ -223,7 +223,7 @@ Result<std::size_t> QueueMirror::send(std::span<const client::Message> messages)
     properties = *std::move(marked);
     protocol::append_batch_item(items, {message.flag, message.body, properties});
   }
-  // A broker stores nothing of a batch behind a message that fails, so the copies have no gap.
+  // A broker stops storing a batch at the first message that fails, so the copies have no gap.
   const client::OutgoingMessage head = client::sent_again(first, to().topic);
   const std::int64_t born_ms = first.born_timestamp_ms;
   protocol::Command request =
@@ -255,7 +255,7 @@ Result<std::int64_t> QueueMirror::translate(std::int64_t source_offset) {
     const std::int64_t middle = low + (high - low) / 2;
     const auto message = GANTRY_TRY(target.message_of_queue(to(), middle));
     const auto found = GANTRY_TRY(mark_of(message));
-    // If the number of a copy is its offset, only copies lie before it.
+    // If a copy's number equals its offset, all messages before it are copies.
     const std::optional<Mark>& mark = found;
     if (mark && mark->number == middle && mark->source_offset < source_offset) {
       low = middle + 1;

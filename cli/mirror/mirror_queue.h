@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies one queue of another cluster, in order. It needs no state of its own, because every copy
-// says which message it is a copy of (ADR 0024). Owned by the main thread.
+// identifies its original (ADR 0024). Owned by the main thread.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +15,11 @@
 
 namespace gantry::cli {
 
-// All of it must outlive the mirror.
+// The referenced objects must outlive the mirror.
 struct MirroredClusters {
   Context& source;
   Context& target;
-  std::span<const std::string> skipped;  // ids of messages that the user gives up
+  std::span<const std::string> skipped;  // ids of messages that the user wants skipped
 };
 
 class QueueMirror {
@@ -29,15 +29,15 @@ class QueueMirror {
   const protocol::MessageQueue& from() const { return from_.queue; }
   const protocol::MessageQueue& to() const { return to_.queue; }
 
-  // Copies the next few messages and returns how many. `source_end` is where the source's queue
-  // has recently ended. After an error, make a new mirror: the last send may have been stored.
+  // Copies the next few messages and returns their number. `source_end` is a recent end of the
+  // source queue. After an error, create a new mirror, because the last send may have been stored.
   Result<std::int64_t> copy_some(std::int64_t source_end);
   bool has_reached(std::int64_t source_offset) const {
     return target_end_ && next_ >= source_offset;
   }
 
-  // Where a group continues at the target if it has consumed the source up to `source_offset`.
-  // The result never lies behind a message that the group has not consumed.
+  // Returns the target offset for a group that has consumed the source up to `source_offset`. The
+  // result never skips an unconsumed message.
   Result<std::int64_t> translate(std::int64_t source_offset);
 
  private:
@@ -48,13 +48,13 @@ class QueueMirror {
     std::string id;
   };
 
-  // nullopt: a producer has sent it directly.
+  // Returns nullopt if a producer has sent the message directly.
   Result<std::optional<Mark>> mark_of(const client::Message& message) const;
   Result<std::optional<Mark>> last_mark(std::int64_t begin, std::int64_t end);
   Result<void> find_place();
   Result<void> check_original(const Mark& mark);
   Result<std::string> marked_properties(const client::Message& message, std::int64_t number) const;
-  // As many of them as one request can carry; returns how many.
+  // Sends as many messages as fit into one request, and returns their number.
   Result<std::size_t> send(std::span<const client::Message> messages);
 
   MirroredClusters clusters_;

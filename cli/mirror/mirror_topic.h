@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Copies what one broker set of another cluster has of a topic: its configuration, its messages,
-// and its consumer groups with their offsets. It only reads from the source. After an error, make
+// Copies one broker set's part of a topic from another cluster: its configuration, its messages,
+// and its consumer groups with their offsets. It only reads from the source. After an error, create
 // a new mirror. Owned by the main thread.
 #pragma once
 
@@ -31,9 +31,9 @@ class TopicMirror {
 
   const Plan& plan() const { return plan_; }
 
-  // Learns where the queues of the source end now.
+  // Fetches the current ends of the source's queues.
   Result<void> look();
-  // Whether everything that the last look has found is copied.
+  // Whether all messages that the last look() found have been copied.
   bool caught_up() const;
   // Copies a few messages of each queue that is behind, and returns how many.
   Result<std::int64_t> copy_some();

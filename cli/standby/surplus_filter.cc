@@ -42,7 +42,7 @@ storage::RealTarget final_target(const protocol::RecordView& record) {
   return storage::real_target(record.properties).value_or(own);
 }
 
-// The group whose retry or dead letter this is, or else an empty text.
+// Returns the group whose retry or dead letter this is, or an empty string.
 std::string_view failed_group(const protocol::RecordView& record) {
   const std::string_view topic = final_target(record).topic;
   if (!protocol::is_retry_topic(topic) && !protocol::is_dlq_topic(topic)) return {};

@@ -41,7 +41,7 @@ class SurplusFilter {
   void preview(const protocol::RecordView& record);
   std::optional<client::OutgoingMessage> take(const protocol::RecordView& record);
 
-  // After the last take(). It has no counts of 0.
+  // Call after the last take(). Counts of 0 are omitted.
   std::map<LeftOut, std::int64_t> left_out() const;
   // The size of the expired or corrupt ranges between the fork and `end`, where the log ended.
   std::int64_t missing_bytes(LogPosition end) const;

@@ -35,7 +35,7 @@ class LogWriter {
         file_bytes_(file_bytes),
         file_begin_(file_bytes) {}
 
-  // Returns where the copy is; the caller may change it until the next call.
+  // Returns the copy's position and address. The caller may modify the copy until the next call.
   Result<std::pair<LogPosition, char*>> append(std::string_view record) {
     constexpr std::size_t kBufferBytes = 4 << 20;
     if (used() + std::ssize(record) + std::int64_t{protocol::kBlankHeaderBytes} > file_bytes_)
@@ -217,7 +217,7 @@ class Converter {
     }
   }
 
-  // Such a queue must go on counting where it ended, or its consumers would skip messages.
+  // An empty queue must continue at its old end offset, or its consumers would skip messages.
   Result<void> write_ends_of_empty_queues() const {
     constexpr auto kEntryBytes = std::int64_t{index::QueueEntry::kBytes};
     for (const auto& [key, queue] : queues_.all()) {
@@ -259,7 +259,7 @@ class Converter {
   const std::string& target_;
   const OnProgress& on_progress_;
   const SourceQueues queues_;
-  std::map<LogPosition, LogPosition> moved_;  // of records that others refer to; 0: it is gone
+  std::map<LogPosition, LogPosition> moved_;  // new positions of referenced records; 0 if gone
   std::set<SourceQueues::Key> with_messages_;
   Conversion result_;
 };

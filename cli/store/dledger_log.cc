@@ -61,7 +61,7 @@ class DledgerLog::Scan {
       FileWindow window(std::move(opened));
       GANTRY_TRY(stop_ ? expect_unused(file, window) : read_file(file, window));
     }
-    // Only a crash leaves a part of an entry, and never of a committed one.
+    // Only a crash leaves a partial entry, and that entry is never a committed one.
     if (end_.index < log_.committed_index_ || (end_.is_torn && !log_.has_crashed_)) {
       return damage(fmt::format("the log ends with entry {}, and {} is committed", end_.index,
                                 log_.committed_index_));
@@ -145,7 +145,7 @@ class DledgerLog::Scan {
   const DledgerLog& log_;
   const Visit& visit_;
   End end_;
-  std::optional<std::string> stop_;  // why reading ended, for the case that this is too early
+  std::optional<std::string> stop_;  // why reading ended, in case it ended too early
 };
 
 Result<DledgerLog> DledgerLog::open(io::FileSystem& files, const std::string& root,

@@ -101,7 +101,7 @@ MigrationFindings check_configuration(const std::string& file, bool is_of_name_s
   }
   MigrationFindings findings = findings_of(file, loaded);
   if (findings.front().verdict != kBlocks) return findings;
-  // A refused file has no warnings, so these are looked up one by one.
+  // A rejected file yields no warnings, so these keys are looked up one by one.
   for (const auto& [key, value, line] :
        config::load_entries(file).value_or(std::vector<config::Entry>())) {
     if (const auto consequence = config::consequence_of(key, value)) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says what Gantry takes over from a configuration and a store of Apache RocketMQ. Reads only.
+// Reports which parts of an Apache RocketMQ configuration and store Gantry takes over. Read-only.
 #pragma once
 
 #include <cstdint>

@@ -22,7 +22,7 @@ struct NumberedFile {
   std::int64_t begin = 0;
   std::int64_t bytes = 0;
 };
-// Ascending, without empty files.
+// Returns the non-empty files in ascending order.
 Result<std::vector<NumberedFile>> numbered_files(io::FileSystem& files,
                                                  const std::string& directory);
 std::string numbered_path(const std::string& directory, std::int64_t begin);

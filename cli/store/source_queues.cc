@@ -15,7 +15,7 @@ namespace {
 
 using index::QueueEntry;
 
-// Up to the first unused one.
+// Reads the entries up to the first unused one.
 Result<std::vector<QueueEntry>> entries_in(io::FileSystem& files, const NumberedFile& file) {
   constexpr std::size_t kPieceBytes = QueueEntry::kBytes * 4096;
   const auto opened = GANTRY_TRY(files.open(file.path, io::OpenMode::kRead));

@@ -26,7 +26,7 @@ class SourceQueues {
   using Key = std::pair<std::string, std::int32_t>;  // topic and queue id
   const std::map<Key, Queue>& all() const { return queues_; }
 
-  // Behind the newest record that any queue has.
+  // The end of the newest record that any queue refers to.
   LogPosition dispatched_end() const { return dispatched_end_; }
   bool is_of_deleted_topic(const protocol::RecordView& record) const;
 

@@ -58,7 +58,7 @@ Result<void> verify_newest_point(bucket::Bucket& bucket, const std::string& line
 
 }  // namespace
 
-// The set goes on meanwhile, so the catalog is read before and after the listing.
+// The set keeps running meanwhile, so the catalog is read before and after the listing.
 Result<TierCheck> check_tier(client::Broker& leader, bucket::Bucket& bucket, bool reads) {
   const auto before = GANTRY_TRY(read_catalog(leader));
   if (before.staged_count > 0) {

@@ -53,7 +53,7 @@ Json page_json(const TopPage& page) {
   return {{"brokerSets", sets}, {"topics", topics}, {"groups", groups}};
 }
 
-// Rates need two looks; both are at everything, however long that takes.
+// Rates need two samples. Both cover everything, however long that takes.
 Outcome show_once(Context& context, const TopOptions& options) {
   constexpr milliseconds kAsLongAsItTakes = std::chrono::hours(1);
   TopData data(context);
@@ -77,7 +77,7 @@ Outcome show_once(Context& context, const TopOptions& options) {
               "Is it running, and can its address be reached from here? See: gantry cluster");
 }
 
-// A broker or NameServer that is away for a moment is a remark, not the end.
+// A briefly unreachable broker or NameServer is shown as a remark and does not end the command.
 Outcome show_live(Context& context, const TopOptions& options) {
   TopData data(context);
   if (auto first = data.refresh(options.interval()); !first) return first;

@@ -14,11 +14,11 @@ namespace gantry::cli {
 namespace {
 
 constexpr std::int64_t kListNamesUs = 10'000'000;
-// A leader that does not answer costs a timeout: it is asked again after that time.
+// Asking an unreachable leader costs a timeout, so it is retried only after this time.
 constexpr std::int64_t kLeaveSilentUs = 5'000'000;
 
-// Gives `known` the names of `found`. What was there keeps its numbers, unless it is on other
-// brokers now.
+// Makes `known` contain exactly the names in `found`. An existing entry keeps its numbers, unless
+// its brokers have changed.
 template <class Map, class Found, class Brokers>
 void take_names(Map& known, const Found& found, const Brokers& brokers_of) {
   std::erase_if(known, [&](const auto& entry) { return !found.contains(entry.first); });
@@ -31,7 +31,7 @@ void take_names(Map& known, const Found& found, const Brokers& brokers_of) {
   }
 }
 
-// The entries, the least recently asked first.
+// Returns the entries, least recently queried first.
 template <class Map>
 std::vector<typename Map::value_type*> in_asking_order(Map& all) {
   std::vector<typename Map::value_type*> entries;
@@ -137,7 +137,7 @@ Outcome TopData::refresh_names() {
   return {};
 }
 
-// With a broker missing, the numbers stay as they were: a part of them would look like a change.
+// If a broker is missing, the old numbers stay, because a partial sum would look like a change.
 void TopData::look(const std::string& name, Topic& topic, Sources& sources) {
   topic.asked_us = now_us();
   std::int64_t end = 0;

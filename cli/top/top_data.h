@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `gantry top` shows: broker sets with their leaders, the rates of topics, and the lag of
-// groups. A refresh asks for as many topics and groups as its time allows, and begins with those
-// that it has not asked for the longest time: a large cluster has older numbers, and no wrong ones.
-// Owned by the main thread.
+// The data that `gantry top` shows: broker sets with their leaders, topic rates and group lag. A
+// refresh queries as many topics and groups as its time allows, least recently queried first. In a
+// large cluster the numbers are therefore older, but not wrong. Owned by the main thread.
 #pragma once
 
 #include <chrono>
@@ -22,17 +21,17 @@ namespace gantry::cli {
 struct SetRow {
   std::string cluster;
   std::string name;
-  std::string leader;  // its address; empty: there is none
+  std::string leader;  // address; empty if there is no leader
   std::size_t members = 0;
   double in_per_s = 0, out_per_s = 0;
   double disk_ratio = 0;
-  std::string error;  // not empty: the leader does not answer
+  std::string error;  // set if the leader does not respond
 };
 
 struct TopicRow {
   std::string topic;
-  std::int64_t messages = 0;       // that are stored
-  std::optional<double> in_per_s;  // from the second look on
+  std::int64_t messages = 0;       // stored messages
+  std::optional<double> in_per_s;  // known from the second sample on
 };
 
 struct GroupRow {
@@ -45,7 +44,7 @@ class TopData {
  public:
   explicit TopData(Context& context) : context_(context) {}
 
-  // Looks at each topic and group once, or stops after `budget`.
+  // Queries each topic and group once, or stops after `budget`.
   Outcome refresh(std::chrono::milliseconds budget);
 
   const std::vector<SetRow>& sets() const { return sets_; }
@@ -59,8 +58,8 @@ class TopData {
   };
   struct Topic : Looked {
     TopicRow row;
-    std::int64_t end = 0;     // sum of the queues' ends,
-    std::int64_t end_us = 0;  // at that time
+    std::int64_t end = 0;     // sum of the queues' end offsets
+    std::int64_t end_us = 0;  // when `end` was sampled
   };
   struct Group : Looked {
     GroupRow row;
@@ -76,12 +75,12 @@ class TopData {
 
   Context& context_;
   std::vector<SetRow> sets_;
-  std::map<std::string, BrokerNode, std::less<>> leaders_;  // that answer, by broker set
+  std::map<std::string, BrokerNode, std::less<>> leaders_;  // responding, by broker set
   struct Silence {
     std::int64_t since_us = 0;
     std::string error;
   };
-  std::map<std::string, Silence, std::less<>> silent_;  // those that do not, by address
+  std::map<std::string, Silence, std::less<>> silent_;  // unreachable leaders, by address
   std::map<std::string, Topic, std::less<>> topics_;
   std::map<std::string, Group, std::less<>> groups_;
   std::int64_t names_us_ = 0;  // when topics and groups were listed

@@ -13,7 +13,7 @@
 namespace gantry::cli {
 namespace {
 
-constexpr std::size_t kAroundRows = 3;  // lines of a table: a blank one, titles, what is missing
+constexpr std::size_t kAroundRows = 3;  // a table's blank line, titles and "N more"
 
 std::string rate(double per_s) { return fmt::format("{:.1f}", per_s); }
 
@@ -38,7 +38,7 @@ std::string sets_text(const std::vector<SetRow>& sets) {
   return table.text();
 }
 
-// The first `rows_max` of them, and how many are missing.
+// Formats the first `rows_max` rows, followed by the number of omitted ones.
 template <class Row, class AddRow>
 std::string cut_table(Table table, const std::vector<Row>& rows, std::size_t rows_max,
                       AddRow add_row) {
@@ -78,7 +78,7 @@ void sort_page(TopPage& page, TopOrder order) {
   });
 }
 
-// Topics and groups share what the broker sets leave; one takes what the other does not need.
+// Topics and groups share the lines that the broker sets leave. Either may use the other's surplus.
 std::string page_text(const TopPage& page, std::size_t lines_max) {
   const std::size_t used = 1 + page.sets.size() + 2 * kAroundRows;
   const std::size_t room = lines_max > used ? lines_max - used : 0;

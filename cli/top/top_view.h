@@ -20,7 +20,7 @@ struct TopPage {
 enum class TopOrder : std::uint8_t { kNumbers, kNames };
 void sort_page(TopPage& page, TopOrder order);
 
-// At most `lines_max` lines, each with its end; what has no room is counted.
+// Returns at most `lines_max` newline-terminated lines. Rows that do not fit are only counted.
 std::string page_text(const TopPage& page, std::size_t lines_max);
 
 }  // namespace gantry::cli
