@@ -114,7 +114,7 @@ std::expected<protocol::ConsumeStats, Failure> collect_stats(
   for (const BrokerNode& node : masters) {
     auto stats = context.broker(node.address).consume_stats(group, topic);
     if (!stats) {
-      // the broker has no such group or topic
+      // The broker has no such group or topic.
       if (stats.error().code == ErrorCode::kNotFound) continue;
       return fail(stats.error());
     }
