@@ -59,7 +59,7 @@ const Program<BrokerConfig>& broker_program() {
   return instance;
 }
 
-// RocketMQ silently moves these values into their limits; so do we, but we say so.
+// RocketMQ silently clamps these values. Gantry clamps them too, but warns.
 template <class T>
 void limit(std::string_view key, T& value, T low, T high, std::vector<std::string>& warnings) {
   const T limited = std::clamp(value, low, high);
@@ -142,7 +142,7 @@ void check_ports(const BrokerConfig& config, std::vector<std::string>& errors) {
   check_ports_differ(ports_of(config), errors);
 }
 
-// brokerRole means nothing where members elect their leader; what its owner expects is said.
+// brokerRole has no effect, because members elect their leader. Explains this to the user.
 void check_role(const BrokerConfig& config, std::vector<std::string>& errors,
                 std::vector<std::string>& warnings) {
   const bool alone = config.raft_initial_members.empty();
@@ -242,7 +242,7 @@ void fill_defaults(BrokerConfig& config, const HostFacts& host) {
   }
   if (config.namesrv_addr.empty()) config.namesrv_addr = split_list(host.namesrv_addr);
   config.max_feature_level_file = host.max_feature_level_file;
-  // Whoever moves listenPort runs several brokers on one host, which cannot all have 8081.
+  // A non-default listenPort suggests several brokers on one host, which cannot all use 8081.
   if (config.grpc_server_port == BrokerConfig::kUsualPort) {
     const bool is_usual = config.listen_port == BrokerConfig().listen_port;
     config.grpc_server_port = is_usual ? 8081 : BrokerConfig::kNoPort;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every option of a broker as a typed struct with RocketMQ's defaults. Key, type, range, meaning
-// and whether a change needs a restart stand in one table, broker_options.cc; docs/operations/
-// configuration.md is kept equal to it by a test.
+// Every option of a broker as a typed struct with RocketMQ's defaults. The table in
+// broker_options.cc defines each key, its type, range and meaning, and whether a change needs a
+// restart. A test keeps docs/reference/configuration.md in sync with it.
 //
 // A BrokerConfig is a plain value. The broker's app owns it and hands out copies or
-// `shared_ptr<const BrokerConfig>`; a change at run time (code 25) makes a new one.
+// `shared_ptr<const BrokerConfig>`; a change at run time (code 25) creates a new one.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ namespace gantry::config {
 enum class SiteRole : std::uint8_t { kPrimary, kStandby, kDrill };
 
 enum class FlushDiskType { kAsyncFlush, kSyncFlush };
-// Of RocketMQ's own replication; in Gantry members elect who leads.
+// The roles of RocketMQ's own replication. In Gantry, members elect their leader.
 enum class BrokerRole { kAsyncMaster, kSyncMaster, kSlave };
 
 enum class MessageRequestMode { kPull, kPop };
@@ -39,15 +39,15 @@ struct BrokerConfig {
   std::int64_t broker_id = 0;
   std::string broker_ip1;                         // default: first IPv4 of the host
   std::string broker_ip2;                         // default: as brokerIP1
-  std::string bind_address = "0.0.0.0";           // of every remoting listener
+  std::string bind_address = "0.0.0.0";           // for every remoting listener
   int listen_port = 10911;                        // 0: any free port
-  int raft_listen_port = 0;                       // between members of a set; load: listen_port + 1
+  int raft_listen_port = 0;                       // between members; default: listen_port + 1
   std::vector<std::string> raft_initial_members;  // host:port of a new set; empty: a set of one
-  std::string raft_secret_file;                   // empty: members prove nothing to each other
+  std::string raft_secret_file;                   // empty: members are not authenticated
   bool set_removed_store_aside = false;
   std::int32_t max_feature_level = 0;   // 0: no limit
-  std::string max_feature_level_file;   // load: from the environment
-  std::string raft_advertised_address;  // host:port; load: broker_ip1:raft_listen_port
+  std::string max_feature_level_file;   // set from the environment
+  std::string raft_advertised_address;  // host:port; default: broker_ip1:raft_listen_port
   std::string
       leader_advertised_address;        // host[:port] registered by the leader; empty: own address
   std::string leader_external_address;  // host:port for clients outside; empty: not reachable
@@ -58,7 +58,7 @@ struct BrokerConfig {
 
   // gRPC.
   static constexpr int kNoPort = -1, kUsualPort = -2;
-  int grpc_server_port = kUsualPort;  // 0: any free port; load: 8081, or kNoPort
+  int grpc_server_port = kUsualPort;  // 0: any free port; loading sets 8081 or kNoPort
   bool grpc_admin_server_enable = false;
   bool grpc_admin_server_auth_enable = false;
   int grpc_admin_server_port = 8088;
@@ -71,7 +71,7 @@ struct BrokerConfig {
   TlsServerMode tls_server_mode = TlsServerMode::kPermissive;
   std::string tls_server_cert_path;  // empty: no TLS
   std::string tls_server_key_path;
-  bool tls_enable = false;  // of connections to NameServers and to other members
+  bool tls_enable = false;  // for connections to NameServers and to other members
   std::string tls_client_trust_cert_path;
   std::string tls_client_server_name;
   std::string site_name;
@@ -88,7 +88,7 @@ struct BrokerConfig {
   bool anonymous_allowed = false;
   std::string init_authentication_user;                 // JSON
   std::string inner_client_authentication_credentials;  // JSON
-  std::string authentication_whitelist;                 // request codes with commas between them
+  std::string authentication_whitelist;                 // comma-separated request codes
   std::string authorization_whitelist;
   int stateful_authentication_cache_expired_second = 60;
 
@@ -112,11 +112,11 @@ struct BrokerConfig {
   std::string log_level = "info";
   std::string log_format = "text";
 
-  // Store. Empty paths are filled in by load.
+  // Store. Loading fills in empty paths.
   std::string store_path_root_dir;    // default: ${user.home}/store
   std::string store_path_commit_log;  // default: <root>/commitlog
   std::int64_t mapped_file_size_commit_log = 1LL << 30;
-  std::int64_t mapped_file_size_consume_queue = 6'000'000;  // load rounds up to whole 20-byte units
+  std::int64_t mapped_file_size_consume_queue = 6'000'000;  // rounded up to whole 20-byte units
   BrokerRole broker_role = BrokerRole::kAsyncMaster;
   FlushDiskType flush_disk_type = FlushDiskType::kAsyncFlush;
   std::int64_t flush_interval_commit_log_ms = 500;
@@ -134,7 +134,7 @@ struct BrokerConfig {
   bool tier_take_over = false;
   std::int64_t tier_accept_loss_before = 0;       // a log position
   std::vector<std::string> delete_when = {"04"};  // hours of the day, "00" to "23"
-  int disk_max_used_space_ratio = 75;             // percent; load limits it to 10..95, as RocketMQ
+  int disk_max_used_space_ratio = 75;             // percent; clamped to 10..95, as in RocketMQ
   int disk_space_clean_forcibly_ratio = 85;       // percent
   int disk_space_warning_level_ratio = 90;        // percent
   bool clean_file_forcibly_enable = true;
@@ -155,7 +155,7 @@ struct BrokerConfig {
   std::int64_t transaction_time_out_ms = 6000;
   int transaction_check_max = 15;
   std::int64_t transaction_check_interval_ms = 30'000;
-  std::int64_t start_accept_send_request_time_stamp = 0;  // Unix ms; sends before it are refused
+  std::int64_t start_accept_send_request_time_stamp = 0;  // Unix ms; earlier sends are rejected
   bool recall_message_enable = false;
   bool store_reply_message_enable = true;
   bool enable_lmq = false;
@@ -168,11 +168,11 @@ struct BrokerConfig {
   int max_transfer_count_on_message_in_disk = 8;
   std::int64_t max_filter_message_size = 16'000;  // consume-queue bytes read for one filtered pull
   int access_message_in_memory_max_ratio = 40;    // percent
-  int max_msgs_num_batch = 64;                    // messages of one query by key
+  int max_msgs_num_batch = 64;                    // messages per query by key
   int default_query_max_num = 32;
   bool message_index_enable = true;  // false: queries by key find nothing
   bool message_history = false;
-  int max_hash_slot_num = 5'000'000;  // of index files that RocketMQ left behind
+  int max_hash_slot_num = 5'000'000;  // for index files that RocketMQ left behind
   int max_index_num = 20'000'000;     // likewise
   bool long_polling_enable = true;
   std::int64_t short_polling_time_mills = 1000;
@@ -199,7 +199,7 @@ struct BrokerConfig {
   bool real_time_notify_consumer_change = true;
   std::int64_t flush_consumer_offset_interval_ms = 5000;
   std::int64_t compare_state_interval_ms = 600000;
-  std::int64_t lock_max_live_time_ms = 60'000;  // of a queue lock of an orderly consumer
+  std::int64_t lock_max_live_time_ms = 60'000;  // for an orderly consumer's queue lock
 
   // NameServer.
   std::int64_t register_name_server_period_ms = 30'000;
@@ -220,17 +220,17 @@ struct BrokerConfig {
   // Keys that code 25 must not change.
   std::vector<std::string> config_black_list = {"configBlackList", "brokerConfigPath"};
 
-  // Text of keys that codes 26 shows differently from this struct: RocketMQ keys without meaning
-  // here that the operator gave, and changes that wait for a restart.
+  // Values that code 26 reports instead of this struct's: configured RocketMQ keys that have no
+  // effect here, and changes that wait for a restart.
   std::map<std::string, std::string> kept;
 };
 
-// Reads and checks everything. The error names file, line, key, value and what was expected.
+// Reads and validates everything. The error names file, line, key, value and what was expected.
 Result<Loaded<BrokerConfig>> load_broker_config(const Inputs& inputs,
                                                 const HostFacts& host = detect_host());
 
-// Every effective key as `key=value` lines, sorted: Gantry's options and, so that tools find what
-// they look for, RocketMQ's other keys with their defaults (codes 26, and `getBrokerConfig`).
+// Returns every effective key as sorted `key=value` lines (code 26, `getBrokerConfig`). Besides
+// Gantry's options it lists RocketMQ's other keys with their defaults, because tools expect them.
 std::string to_properties_text(const BrokerConfig& config);
 
 // Changes one key at run time. A bad value is an error and changes nothing.
@@ -239,13 +239,13 @@ Result<Updated> update(BrokerConfig& config, std::string_view key, std::string_v
 // Whether the broker serves /metrics on metricsPromExporterPort, beside its HTTP port.
 bool has_separate_metrics_port(const BrokerConfig& config);
 
-// The items of "name:value,name:value". Items of another form are left out.
+// Splits "name:value,name:value". Malformed items are skipped.
 std::vector<std::pair<std::string, std::string>> split_pairs(std::string_view text);
 
 // The delays of messageDelayLevel in milliseconds; level 1 is the first.
 Result<std::vector<std::int64_t>> parse_delay_levels(std::string_view text);
 
-// The table, in the order of the documentation.
+// The option table, in the order of the documentation.
 std::span<const OptionSpec> broker_options();
 
 }  // namespace gantry::config

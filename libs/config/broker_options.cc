@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Key, type, range, meaning and effect of a change for every option of a broker. Defaults stand in
-// BrokerConfig.
+// The key, type, range and meaning of every broker option, and when a change takes effect. The
+// defaults are in BrokerConfig.
 #include "config/broker_options.h"
 
 #include <algorithm>

@@ -25,7 +25,7 @@ bool is_empty_or_comment(std::string_view line) {
   return at == std::string_view::npos || line[at] == '#' || line[at] == '!';
 }
 
-// Lines [first, last) that hold entry `index`: up to the next entry, without what precedes that.
+// Returns the lines [first, last) of entry `index`, without trailing blank lines and comments.
 std::pair<std::size_t, std::size_t> lines_of(const std::vector<Entry>& entries, std::size_t index,
                                              const std::vector<std::string_view>& lines) {
   const auto first = static_cast<std::size_t>(entries[index].line) - 1;
@@ -102,8 +102,8 @@ Result<std::string> set_value(std::string_view text, Syntax syntax, std::string_
   }
   std::string edited = replace_lines(lines, range, line);
 
-  // Unusual files (several keys on one line, a backslash before the end) may not take the edit;
-  // reading the result back decides.
+  // The edit can go wrong in unusual files (several keys on one line, a backslash before the end),
+  // so parse the result to verify it.
   auto expected = effective(entries);
   expected.insert_or_assign(std::string(key), std::string(value));
   const auto result = parse(edited, syntax);

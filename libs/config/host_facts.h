@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What defaults depend on outside the configuration file.
+// Facts about the host on which defaults depend.
 #pragma once
 
 #include <string>

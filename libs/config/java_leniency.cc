@@ -10,7 +10,7 @@
 namespace gantry::config {
 namespace {
 
-// A number that Java reads, although it is above the key's range.
+// Whether `text` is a number that Java accepts, although it is above the key's range.
 bool is_above_range(const OptionSpec& spec, std::string_view text) {
   const auto number = parse_option({.key = spec.key, .type = OptionType::kLong}, text);
   return number && static_cast<double>(std::get<std::int64_t>(*number)) > spec.max;

@@ -14,7 +14,7 @@ namespace gantry::config {
 // Whether an invalid value of this key is only a warning.
 bool tolerates_invalid_value(const OptionSpec& spec, std::string_view text);
 
-// The value that takes the place of an invalid one; nullopt: the default.
+// Returns the value that replaces an invalid one, or nullopt to use the default.
 std::optional<OptionValue> substitute_for(const OptionSpec& spec, std::string_view text);
 
 }  // namespace gantry::config

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What loading a configuration yields, and what a change at run time did. Common to the broker and
+// The results of loading a configuration and of changing it at run time. Common to the broker and
 // the NameServer.
 #pragma once
 
@@ -8,8 +8,8 @@
 
 namespace gantry::config {
 
-// Where values come from. `overrides` are `key=value` texts of the command line; they win over the
-// file. An empty `file` means defaults only.
+// The sources of a configuration. `overrides` are `key=value` texts from the command line, and take
+// precedence over the file. An empty `file` means defaults only.
 struct Inputs {
   std::string file{};
   std::vector<std::string> overrides{};
@@ -18,11 +18,11 @@ struct Inputs {
 // An invalid value in a properties file that was replaced, as RocketMQ does.
 struct ReplacedValue {
   std::string key, value;
-  std::string problem;  // names the place, the key, the value and what is wrong with it
+  std::string problem;  // names the origin, the key, the value and what is wrong with it
 };
 
-// A checked configuration with what the operator should be told once, e.g. keys of RocketMQ that
-// have no meaning here. The caller logs the warnings.
+// A validated configuration and its warnings, e.g. about RocketMQ keys that have no effect here.
+// The caller logs the warnings once.
 template <class Config>
 struct Loaded {
   Config config;
@@ -30,12 +30,12 @@ struct Loaded {
   std::vector<ReplacedValue> replaced{};  // each also has a warning
 };
 
-// What `update` did with one key (codes 25 and 318).
+// The result of `update` for one key (codes 25 and 318).
 enum class Updated {
-  kLive,     // in the struct now
-  kRestart,  // kept and shown (codes 26 and 319), used from the next start
-  kIgnored,  // a key of RocketMQ without meaning here; kept and shown
-  kUnknown,  // not a key; nothing changed
+  kLive,     // applied to the struct
+  kRestart,  // stored and reported (codes 26 and 319); used from the next start
+  kIgnored,  // a RocketMQ key without effect here; stored and reported
+  kUnknown,  // an unknown key; nothing changed
   kRefused,  // named by configBlackList; nothing changed
 };
 

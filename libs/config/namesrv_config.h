@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every option of a NameServer as a typed struct with RocketMQ's defaults; the counterpart of
-// broker_config.h, with the same rules. The table stands in namesrv_options.cc.
+// broker_config.h, with the same rules. The option table is in namesrv_options.cc.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Key, type, range, meaning and effect of a change for every option of a NameServer. Defaults stand
-// in NamesrvConfig.
+// The key, type, range and meaning of every NameServer option, and when a change takes effect. The
+// defaults are in NamesrvConfig.
 #include "config/namesrv_options.h"
 
 #include <array>

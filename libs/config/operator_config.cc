@@ -53,7 +53,7 @@ void check_operator(OperatorConfig& config, std::vector<std::string>& errors,
   }
   for (const std::string& leaving : config.leaving_brokers) {
     const std::size_t middle = leaving.find('=');
-    const bool whole = middle != 0 && middle < leaving.size() - 1;  // npos as well
+    const bool whole = middle != 0 && middle < leaving.size() - 1;  // also false for npos
     if (whole && !names.contains(std::string_view(leaving).substr(0, middle))) continue;
     errors.push_back("key \"leavingBrokers\" has the value \"" + leaving +
                      "\": expected brokerName=StatefulSet, the name not one of brokerNames");

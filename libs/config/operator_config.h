@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every option of the operator, which looks after one cluster in Kubernetes; the counterpart of
-// sidecar_config.h, with the same rules. The table stands in operator_options.cc.
+// Every option of the operator, which manages one cluster in Kubernetes; the counterpart of
+// sidecar_config.h, with the same rules. The option table is in operator_options.cc.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +16,16 @@
 namespace gantry::config {
 
 struct OperatorConfig {
-  // The cluster that it looks after.
+  // The managed cluster.
   std::string cluster_resource;           // name of its GantryCluster
-  std::string owner_config_map;           // empty: the GantryCluster belongs to nobody
+  std::string owner_config_map;           // empty: the GantryCluster has no owner
   std::vector<std::string> namesrv_addr;  // host:port
   std::string broker_cluster_name = "DefaultCluster";
   std::vector<std::string> broker_names;     // its broker sets
-  std::vector<std::string> leaving_brokers;  // name=StatefulSet of those that are to go
-  std::vector<std::string> dropped_brokers;  // whose removal without draining is confirmed
-  bool managed = false;                      // the GantryCluster is declared, not made by this one
-  std::string release_name;                  // empty: pods are not looked at
+  std::vector<std::string> leaving_brokers;  // name=StatefulSet of the sets to remove
+  std::vector<std::string> dropped_brokers;  // sets confirmed for removal without draining
+  bool managed = false;                      // the operator only writes the GantryCluster's status
+  std::string release_name;                  // empty: pods are not watched
   std::vector<std::string> allowed_namespaces;
   std::string backup_cron_job;  // empty: no backups
   int backups_kept = 7;
@@ -34,7 +34,7 @@ struct OperatorConfig {
   std::string site_name;
   std::string tls_client_server_name;
 
-  // What it does.
+  // Behaviour.
   std::int64_t check_interval_ms = 30'000;
   bool dry_run = false;
   bool spread_leaders = true;
@@ -47,7 +47,7 @@ struct OperatorConfig {
   int scaler_port = 5561;  // 0: any free port
   std::string scaler_address = "127.0.0.1:5561";
   std::string scaler_tls_path;    // directory with tls.crt and tls.key; empty: not encrypted
-  std::string scaler_tls_secret;  // whose ca.crt KEDA is to trust; empty: a CA that it knows
+  std::string scaler_tls_secret;  // holds the ca.crt for KEDA; empty: a CA that KEDA already trusts
 
   // Process.
   std::string log_level = "info";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Key, type, range and meaning for every option of the operator. Defaults stand in OperatorConfig.
+// The key, type, range and meaning of every operator option. The defaults are in OperatorConfig.
 #include "config/operator_options.h"
 
 #include <array>
@@ -12,7 +12,7 @@ namespace {
 using O = OperatorConfig;
 
 constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
-    // The cluster that it looks after.
+    // The managed cluster.
     row<&O::cluster_resource>(
         {.key = "clusterResource",
          .type = OptionType::kString,
@@ -103,7 +103,7 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
          .description = "DNS name that their certificates must contain.",
          .default_note = "none: any name",
          .gantry_only = true}),
-    // What it does.
+    // Behaviour.
     row<&O::check_interval_ms>(
         {.key = "checkIntervalMillis",
          .type = OptionType::kDuration,

@@ -56,12 +56,13 @@ std::int64_t unit_ms(TimeUnit unit) {
 
 template <class T>
 std::optional<T> parse_whole(std::string_view text) {
-  if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);  // as Java
+  // Java accepts a leading plus sign.
+  if (text.size() > 1 && text.front() == '+' && text[1] != '-') text.remove_prefix(1);
   const auto value = take_leading_number<T>(text);
   return text.empty() ? value : std::nullopt;
 }
 
-// A number followed by one of `suffixes`, multiplied out.
+// Parses a number followed by one of `suffixes`, and multiplies it by that suffix's factor.
 std::optional<std::int64_t> parse_scaled(std::string_view text, std::span<const Suffix> suffixes) {
   const std::size_t digits_end = text.find_first_not_of("+-0123456789");
   const auto number = parse_whole<std::int64_t>(text.substr(0, digits_end));

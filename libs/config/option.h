@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one configuration key accepts, and how its text becomes a value. Pure functions.
+// Describes the values that a configuration key accepts, and parses them. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ enum class OptionType {
   kDuration,  // a plain number in `unit` (RocketMQ's way) or with ms, s, m, h, d
 };
 
-// What a change at run time does (codes 25 and 318).
+// When a change at run time takes effect (codes 25 and 318).
 enum class Change {
   kLive,     // takes effect at once
   kRestart,  // accepted and kept; takes effect when the process starts again
@@ -46,14 +46,14 @@ struct OptionSpec {
   std::span<const std::string_view> enum_values = {};
   std::string_view default_note = {};  // for the documentation, if the default depends on the host
   bool gantry_only = false;            // not a key of RocketMQ
-  bool secret = false;                 // its value is told to nobody
+  bool secret = false;                 // its value is never revealed
 };
 
 // bool, integer (also index into enum_values), double, text, list items.
 using OptionValue = std::variant<bool, std::int64_t, double, std::string, std::vector<std::string>>;
 
-// The error's message says only what was expected, e.g. "expected an integer from 1 to 65535"; the
-// caller puts file, line, key and value before it.
+// The error's message says only what was expected, e.g. "expected an integer from 1 to 65535". The
+// caller prepends the file, line, key and value.
 Result<OptionValue> parse_option(const OptionSpec& spec, std::string_view text);
 
 // "an integer from 1 to 65535", "one of ASYNC_FLUSH, SYNC_FLUSH".

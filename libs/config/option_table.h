@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ties the table of options to the members of a configuration struct, and holds what loading and
-// changing have in common for the broker and the NameServer. Private to libs/config.
+// Binds the option table to the members of a configuration struct, and implements loading and
+// changing for both the broker and the NameServer. Private to libs/config.
 #pragma once
 
 #include <algorithm>
@@ -103,11 +103,11 @@ struct RefusedSwitch {
   std::string_view key;
   std::string_view reason;
 };
-// Why `entry` is an error; nullopt if the key may be ignored with this value.
+// Returns why `entry` is an error, or nullopt if the key may be ignored with this value.
 std::optional<std::string> refusal_of(std::span<const RefusedSwitch> switches, const Entry& entry);
 
-// A key whose value belongs to the data on the disk: changed in a running program, it would break
-// the next start, or let it begin with nothing.
+// A key whose value is tied to the data on disk. Changing it in a running program would break the
+// next start, or make that start begin without data.
 struct FixedKey {
   std::string_view key;
   std::string_view reason;
@@ -120,7 +120,7 @@ inline constexpr std::string_view kOfTheMachine =
 template <class Config>
 struct Program {
   std::span<const Binding<Config>> options;
-  KeyOwners accepted;  // RocketMQ's keys that may stand in the file
+  KeyOwners accepted;  // RocketMQ's keys that are allowed in the file
   KeyOwners shown;     // RocketMQ's keys that codes 26 and 319 list
   std::span<const RefusedSwitch> refused;
   std::span<const FixedKey> fixed = {};
@@ -140,11 +140,10 @@ struct Program {
   }
 };
 
-// Credentials must not leave through code 26, which anybody may ask.
+// Credentials must not leak through code 26, which anybody may request.
 bool may_be_shown(const RocketmqKey& key);
 
-// Puts entries into a Config and collects what is wrong with them; all mistakes are reported, not
-// only the first.
+// Applies entries to a Config and collects all their errors, not only the first.
 template <class Config>
 class Loader {
  public:
@@ -163,7 +162,7 @@ class Loader {
     }
   }
 
-  // Comes last, so that the order of the keys does not matter. Returns a note about each.
+  // Call this last, so that the order of the keys does not matter. Returns a note per applied key.
   std::vector<std::string> apply_equivalents() {
     std::vector<std::string> notes;
     for (const auto& [key, found] : equivalents_) {
@@ -253,24 +252,25 @@ class Loader {
   const Program<Config>& program_;
   Config& config_;
   bool is_lenient_ = false;
-  std::map<std::string, std::pair<std::string, Entry>> equivalents_;  // key: its place, Gantry's
+  // By RocketMQ's key: its origin, and Gantry's equivalent entry.
+  std::map<std::string, std::pair<std::string, Entry>> equivalents_;
 };
 
-// `key=value` texts of the command line as entries; a text without `=` is reported to `errors`.
+// Converts the command line's `key=value` texts to entries. A text without `=` adds to `errors`.
 std::vector<Entry> parse_overrides(const std::vector<std::string>& overrides,
                                    std::vector<std::string>& errors);
 
 std::string join_lines(const std::vector<std::string>& lines);
 
-// Of the file; nothing if there is none.
+// Returns the file's entries, or none if there is no file.
 Result<std::vector<Entry>> entries_of(const Inputs& inputs);
 
-// Fills in defaults and looks at values together.
+// Fills in defaults and validates combinations of values.
 template <class Config>
 using Check = std::function<void(Config&, std::vector<std::string>& errors,
                                  std::vector<std::string>& warnings)>;
 
-// What a start makes of the entries of the file, if there is one, and of the command line.
+// Builds the start-up configuration from the file's entries, if any, and the command line.
 template <class Config>
 Result<Loaded<Config>> load_with(const Program<Config>& program, const Inputs& inputs,
                                  const Result<std::vector<Entry>>& entries,
@@ -315,7 +315,7 @@ std::string properties_text_of(const Program<Config>& program, const Config& con
   return out;
 }
 
-// With the values that wait for the next start.
+// Returns `config` with the changes that wait for the next start applied.
 template <class Config>
 Config next_start_of(const Program<Config>& program, const Config& config) {
   Config next = config;
@@ -358,7 +358,7 @@ class Updater {
     return Updated::kLive;
   }
 
-  // All of them count together, for the running program and for its next start.
+  // Validates all changes together, for the running program and for its next start.
   Result<Config> finish(const Check<Config>& check) {
     std::vector<std::string> errors, warnings;
     check(now_, errors, warnings);
@@ -377,7 +377,7 @@ class Updater {
                                 "\": " + std::string(why));
   }
 
-  // A key of RocketMQ that means nothing here.
+  // Stores a RocketMQ key that has no effect here.
   Result<Updated> keep(const Entry& entry) {
     const RocketmqKey* known = find_rocketmq_key(entry.key, program_.accepted);
     if (known == nullptr) {
@@ -399,7 +399,7 @@ class Updater {
   std::vector<const Binding<Config>*> at_restart_;
 };
 
-// All of them, or none and an error.
+// Applies all changes, or none if there is an error.
 template <class Config>
 Result<std::vector<Updated>> update_with(const Program<Config>& program, Config& config,
                                          std::span<const Entry> changes,
@@ -413,7 +413,7 @@ Result<std::vector<Updated>> update_with(const Program<Config>& program, Config&
   return result;
 }
 
-// Takes over what can change in a running program.
+// Applies the values of `read` that can change in a running program.
 template <class Config>
 Reread take_over_with(const Program<Config>& program, Config& running, const Config& read) {
   Reread reread;

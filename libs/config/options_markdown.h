@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tables of docs/reference/configuration.md, from the tables of options. A test keeps the page
-// equal to them.
+// Generates the tables of docs/reference/configuration.md from the option tables. A test keeps the
+// page in sync.
 #pragma once
 
 #include <string>

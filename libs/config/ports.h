@@ -20,7 +20,7 @@ struct NamedPort {
 std::vector<NamedPort> ports_of(const BrokerConfig& config);
 std::vector<NamedPort> ports_of(const NamesrvConfig& config);
 
-// Those of `next` that have a number, and are not among `now`.
+// Returns the ports of `next` that are nonzero and not in `now`.
 std::vector<NamedPort> added_ports(const std::vector<NamedPort>& now, std::vector<NamedPort> next);
 
 }  // namespace gantry::config

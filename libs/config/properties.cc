@@ -16,7 +16,7 @@ constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 bool is_blank(char c) { return kBlankInLine.find(c) != std::string_view::npos; }
 
-// Hands out the natural lines of a text: ended by \n, \r or \r\n.
+// Iterates over the natural lines of a text, which end with LF, CR or CR LF.
 class Lines {
  public:
   explicit Lines(std::string_view text) : rest_(text) {}
@@ -85,8 +85,8 @@ std::optional<std::uint32_t> parse_hex4(std::string_view text) {
 bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xD800 && unit < 0xDC00; }
 bool is_low_surrogate(std::uint32_t unit) { return unit >= 0xDC00 && unit < 0xE000; }
 
-// Appends the character that `text`, just behind a `\u`, stands for (two escapes if it is a
-// surrogate pair); returns how much of `text` it took, or nothing if it is malformed.
+// Appends the character of the escape whose digits start `text` (two escapes for a surrogate pair).
+// Returns the number of bytes consumed, or nullopt if the escape is malformed.
 std::optional<std::size_t> append_unicode_escape(std::string& out, std::string_view text) {
   constexpr std::uint32_t kReplacement = 0xFFFD;
   const auto unit = parse_hex4(text);
@@ -103,7 +103,7 @@ std::optional<std::size_t> append_unicode_escape(std::string& out, std::string_v
   return 4;
 }
 
-// Undoes the escapes of one key or value; nothing if a \u is malformed.
+// Unescapes one key or value. Returns nullopt if a \u is malformed.
 std::optional<std::string> unescape(std::string_view text) {
   std::string out;
   out.reserve(text.size());
@@ -112,7 +112,7 @@ std::optional<std::string> unescape(std::string_view text) {
       out += text[i];
       continue;
     }
-    if (++i == text.size()) break;  // a backslash at the end of the file stands for nothing
+    if (++i == text.size()) break;  // a backslash at the end of the file is dropped
     switch (text[i]) {
       case 't':
         out += '\t';
@@ -160,7 +160,8 @@ RawPair split_pair(std::string_view line) {
 }
 
 void append_escaped(std::string& out, std::string_view text, bool is_key) {
-  if (is_key && text.starts_with(kByteOrderMark)) {  // the first key of a file would lose it
+  // A parser would strip it from the first key of a file.
+  if (is_key && text.starts_with(kByteOrderMark)) {
     out += "\\ufeff";
     text.remove_prefix(kByteOrderMark.size());
   }
@@ -213,7 +214,7 @@ Result<std::vector<Entry>> parse_properties(std::string_view text) {
       line.pop_back();
       if (!lines.next(natural)) break;
       natural = without_leading_blanks(natural);
-      if (line.empty() && is_comment(natural)) break;  // nothing yet to be continued
+      if (line.empty() && is_comment(natural)) break;  // there is no text to continue yet
       line += natural;
     }
     if (line.empty()) continue;  // nothing but continuations

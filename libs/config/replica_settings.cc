@@ -10,7 +10,7 @@
 namespace gantry::config {
 namespace {
 
-// Returns the setting of RocketMQ's replication that shows other replicas.
+// Returns the RocketMQ replication setting, if any, that implies other replicas.
 std::optional<std::string> replica_setting(const BrokerConfig& config) {
   const auto count_addresses = [&](const char* key) {
     std::size_t count = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The configuration keys that Apache RocketMQ 5.5.0 knows, with its defaults. Used to tell a typing
-// mistake from a key that merely has no meaning here, and to answer codes 26 and 319 with all the
-// keys that RocketMQ's tools expect.
+// The configuration keys of Apache RocketMQ 5.5.0, with their defaults. Used to distinguish a typo
+// from a key that merely has no effect here, and to respond to codes 26 and 319 with all the keys
+// that RocketMQ's tools expect.
 #pragma once
 
 #include <cstdint>
@@ -39,10 +39,10 @@ constexpr bool contains(KeyOwners set, KeyOwner owner) {
 struct RocketmqKey {
   std::string_view key;
   KeyOwner owner;
-  const char* default_text;  // nullptr: null there, or depends on the host
+  const char* default_text;  // nullptr if it is null in RocketMQ, or depends on the host
 };
 
-// Sorted by key; a key that several classes have stands there once for each.
+// Sorted by key. A key that several classes have appears once for each.
 std::span<const RocketmqKey> rocketmq_keys();
 
 // The first row of that key among `owners`, or nullptr.

@@ -10,19 +10,19 @@
 
 namespace gantry::config {
 
-// One of the servers' own keys.
+// Whether `key` is one of the servers' own security keys.
 bool is_security_key(std::string_view key);
 
 // Whether a key of any origin has a word such as "tls", "acl" or "auth".
 bool mentions_security(std::string_view key);
 
-// Whether a key that a server does not know must not be ignored with this value.
+// Whether `entry` is an unknown security setting that must not be ignored with its value.
 bool is_unknown_security_setting(const Entry& entry);
 
-// For a key of RocketMQ that a server lacks: the setting that has the same effect.
+// Returns the setting that has the same effect as a RocketMQ key which the server lacks.
 std::optional<Entry> equivalent_setting(const Entry& entry);
 
-// For such a key: why Gantry cannot follow it.
+// Returns why Gantry cannot honour a RocketMQ key which the server lacks.
 std::optional<std::string> security_refusal(const Entry& entry);
 
 }  // namespace gantry::config

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every option of the sidecar that runs beside a broker in Kubernetes; the counterpart of
 // broker_config.h, with the same rules. RocketMQ has no such program: all keys are Gantry's own.
-// The table stands in sidecar_options.cc.
+// The option table is in sidecar_options.cc.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +44,8 @@ struct SidecarConfig {
   std::int64_t event_interval_ms = 300'000;
 
   // Clients outside of the cluster.
-  std::string external_service;  // empty: there are none, or their address is the broker's business
+  // The Service is empty if there are none, or if the broker configures their address itself.
+  std::string external_service;
   std::string external_address = "$HOST:$PORT";
   std::string external_node_address;  // empty: HOST_IP
 
@@ -59,7 +60,7 @@ std::string to_properties_text(const SidecarConfig& config);
 
 std::span<const OptionSpec> sidecar_options();
 
-// "host:port" of "http://host:port" (a '/' at the end is allowed). Errors say what was expected.
+// Extracts "host:port" from "http://host:port[/]". An error says what was expected.
 Result<std::string> host_port_of(std::string_view http_address);
 
 // A key that Kubernetes accepts for labels: [prefix/]name.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Key, type, range and meaning for every option of the sidecar. Defaults stand in SidecarConfig.
+// The key, type, range and meaning of every sidecar option. The defaults are in SidecarConfig.
 #include "config/sidecar_options.h"
 
 #include <array>

@@ -53,7 +53,7 @@ Result<std::vector<Entry>> parse_entries(const std::string& path, std::string_vi
   const auto utf8 = decode_text(std::string(text));
   if (!utf8) return make_error(utf8.error().code, path + ": " + utf8.error().message);
   auto entries = syntax_of(path) == Syntax::kYaml ? parse_yaml(*utf8) : parse_properties(*utf8);
-  // The parsers' messages begin with the line.
+  // The parsers' messages begin with the line number.
   if (!entries) return make_error(entries.error().code, path + ":" + entries.error().message);
   return entries;
 }

@@ -14,7 +14,7 @@ namespace gantry::config {
 struct Entry {
   std::string key;
   std::string value;
-  int line = 0;  // 1-based line where the key stands; 0 = not from a file
+  int line = 0;  // the key's 1-based line; 0 if not from a file
 };
 
 // Syntax of java.util.Properties.load: `=`, `:` or blanks end the key, `#` and `!` start comment
@@ -31,20 +31,20 @@ Result<std::vector<Entry>> parse_yaml(std::string_view text);
 
 enum class Syntax { kProperties, kYaml };
 
-// By the name of the file.
+// Chooses the syntax by the file's name.
 Syntax syntax_of(std::string_view path);
 
-// `text` with `key` set to `value`; comments, order and all other keys stay as they are. For
-// writing changes at run time back to the file. Error kUnsupported if the layout of the file does
-// not allow it (e.g. YAML with all keys on one line).
+// Returns `text` with `key` set to `value`, preserving comments, order and all other keys. Used to
+// write run-time changes back to the file. Fails with kUnsupported if the file's layout does not
+// allow the edit (e.g. YAML with all keys on one line).
 Result<std::string> set_value(std::string_view text, Syntax syntax, std::string_view key,
                               std::string_view value);
 
-// `text` as the content of the file `path`, which names its syntax and stands in error messages.
+// Parses `text` as the file `path`, whose name selects the syntax and appears in error messages.
 Result<std::vector<Entry>> parse_entries(const std::string& path, std::string_view text);
 
 // Reads the file; error messages begin with `path` (and `:line` where known). Files over 1 MiB are
-// refused.
+// rejected.
 Result<std::vector<Entry>> load_entries(const std::string& path);
 
 }  // namespace gantry::config

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a server takes connections with TLS, and whether it takes others.
+// Whether a server accepts TLS connections, plaintext connections, or both.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ enum class TlsServerMode { kDisabled, kPermissive, kEnforcing };
 inline constexpr std::array<std::string_view, 3> kTlsServerModes{"disabled", "permissive",
                                                                  "enforcing"};
 
-// What is wrong with the three keys together goes to `errors`.
+// Validates the combination of the three keys, and adds any problems to `errors`.
 void check_tls(TlsServerMode mode, const std::string& certificate, const std::string& key,
                std::vector<std::string>& errors);
 

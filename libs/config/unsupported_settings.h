@@ -19,7 +19,7 @@ struct UnsupportedSetting {
 
 std::span<const UnsupportedSetting> unsupported_settings();
 
-// nullopt: Gantry supports that value, or it makes no difference.
+// Returns nullopt if Gantry supports the value, or if it makes no difference.
 std::optional<std::string_view> consequence_of(std::string_view key, std::string_view value);
 
 // The same for an attribute of a topic.
