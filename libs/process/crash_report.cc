@@ -28,7 +28,7 @@ void write_report(int fd, int signal) {
   write_text(fd, "end of the stack trace\n");
 }
 
-// Other threads go on logging, so the report is collected in a pipe and leaves in one write.
+// Other threads keep logging, so the report is collected in a pipe and emitted in one write.
 void write_report_at_once(int signal) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_NONBLOCK) != 0) return write_report(STDERR_FILENO, signal);

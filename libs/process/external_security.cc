@@ -22,9 +22,9 @@ enum class Handling : std::uint8_t {
   kSwitch,     // true wins
   kMode,       // enforcing wins
   kValue,      // must agree with the server's own value
-  kProtocols,  // must allow those that the server offers
-  kSatisfied,  // no value asks for more than the server does
-  kRefused,    // unless it is off
+  kProtocols,  // must allow the protocols that the server offers
+  kSatisfied,  // the server already meets every possible value
+  kRefused,    // rejected unless it is off
 };
 using enum Handling;
 

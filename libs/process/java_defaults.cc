@@ -14,7 +14,7 @@
 namespace gantry::process {
 namespace {
 
-// Empty if the configuration is invalid, which the start reports.
+// Empty if the configuration is invalid. The server reports that when it starts.
 std::vector<std::string> data_paths(RocketmqScript script, const config::Inputs& inputs,
                                     const config::HostFacts& host) {
   if (script == RocketmqScript::kNamesrv) {

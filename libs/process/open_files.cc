@@ -14,8 +14,8 @@ namespace {
 
 constexpr Logger kLog("process");
 
-// Linux doubles the table of descriptors when it is full, and never shrinks it. In a process with
-// threads, each doubling blocks whoever opens a file or accepts a client for tens of milliseconds.
+// Linux doubles the descriptor table when it is full, and never shrinks it. With several threads,
+// each doubling blocks any thread that opens a file or accepts a client for tens of milliseconds.
 void grow_descriptor_table(rlim_t limit) {
   constexpr rlim_t kEnough = 1U << 17;  // one MiB in the kernel
   const int highest = static_cast<int>(std::min(limit, kEnough)) - 1;

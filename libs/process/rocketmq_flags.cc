@@ -42,7 +42,7 @@ Result<void> add_proxy_source(const std::string& named, std::string_view default
   return {};
 }
 
-// Of the files that no flag names, only the security settings count.
+// In files that no flag names, only the security settings apply.
 Result<void> add_proxy_files(const std::vector<std::string>& named, TranslatedArguments& out) {
   const auto has = [&](std::string_view flag) {
     return std::ranges::count(out.arguments, flag) > 0;

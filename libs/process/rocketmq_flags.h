@@ -19,7 +19,7 @@ struct TranslatedArguments {
   ExternalSettings external;  // for apply_external_security()
 };
 
-// `arguments` lacks the program's name. Reads Java options and the proxy's configuration file.
+// `arguments` excludes the program's name. Reads Java options and the proxy's configuration file.
 Result<TranslatedArguments> translate_rocketmq_flags(RocketmqScript script,
                                                      const std::vector<std::string>& arguments);
 

@@ -21,7 +21,7 @@ constexpr Logger kLog("process");
 Server::Server(std::string name, const std::string& description, const std::string& example)
     : name_(std::move(name)), command_line_(description) {
   report_fatal_signals();
-  std::signal(SIGPIPE, SIG_IGN);  // a peer that goes away is an error of the write
+  std::signal(SIGPIPE, SIG_IGN);  // a closed connection then fails the write instead
   command_line_.add_option("-c,--config", inputs_.file,
                            "Configuration file: YAML (.yaml, .yml) or properties, e.g. " + example);
   command_line_
@@ -120,7 +120,7 @@ void Server::say_ready(const std::string& address, std::uint16_t port) const {
   std::fflush(stdout);
 }
 
-// With a handler, because the kernel drops a signal without one if this is process 1.
+// Installs a handler, because the kernel drops an unhandled signal if this is process 1.
 void Server::end_after(std::chrono::seconds time) {
   struct sigaction action{};
   action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the servers have in common as processes: their command line, the start of logging, the line
-// that says they are ready, the signals that end them or let them read their configuration again,
-// exit codes. Main thread.
+// The process scaffolding that all servers share: the command line, logging setup, the ready
+// message, the signals for stopping and reloading, and exit codes. Main thread.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -28,30 +27,29 @@ class Server {
  public:
   static constexpr int kFailed = 1, kUsageError = 2;
 
-  // `name` is the program's; `example` a file that -c takes.
+  // `name` is the program's name. `example` is a sample file name for -c.
   Server(std::string name, const std::string& description, const std::string& example);
 
-  // For options and commands of its own, before parse().
+  // Lets a program add its own options and commands before parse().
   CLI::App& command_line() { return command_line_; }
-  // An exit code when there is nothing more to do: --help, --version, wrong usage.
+  // Returns an exit code if there is nothing more to do: --help, --version or a usage error.
   std::optional<int> parse(int argc, char** argv);
-  // The same, and accepts the flags of that script.
+  // Like the above, but also accepts the flags of `script`.
   std::optional<int> parse(int argc, char** argv, RocketmqScript script);
   config::Inputs& inputs() { return inputs_; }
   const config::Inputs& inputs() const { return inputs_; }
 
-  // Printed after the line that says the server is ready, for scripts that wait for RocketMQ's
-  // words.
+  // Printed after the ready message, for scripts that wait for RocketMQ's wording.
   void set_boot_message(std::string text) { boot_message_ = std::move(text); }
 
-  // Says on stderr why the process ends.
+  // Prints why the process ends on stderr, and returns the exit code.
   int fail(Cause cause, std::string message) const;
 
-  // From the configuration to the end of the process. `load` reads the configuration, again at each
-  // SIGHUP. `make_app` makes the server of one: it has start(), stop() and `port`, kThreads, how
-  // many threads it may have at a time, optional_threads() if its configuration adds some,
-  // reread(config) if it can change while it runs, and kStopMax if the process is to end after that
-  // time although its stop hangs; `address` is where that port is.
+  // Runs the server until the process should exit. `load` reads the configuration, again at each
+  // SIGHUP. `make_app` builds the app from it; `address` and `port` say where the app listens. The
+  // app has start(), stop() and kThreads, its maximum number of threads. It may also have
+  // optional_threads() for threads that its configuration adds, reread(config) for changes at run
+  // time, and kStopMax, the time after which the process ends even if stop() hangs.
   template <class Load, class Config, class MakeApp, class Port>
   int run(Load load, std::string Config::* address, MakeApp make_app, Port port) {
     Result<config::Loaded<Config>> loaded = load();
@@ -91,7 +89,7 @@ class Server {
     GANTRY_TRY(check_threads(threads));
     try {
       return app.start();
-    } catch (const std::system_error& error) {  // others have taken the threads meanwhile
+    } catch (const std::system_error& error) {  // other processes took the threads meanwhile
       return make_error(ErrorCode::kUnavailable, Cause::kSystemFailure, error.what());
     }
   }
@@ -118,7 +116,7 @@ class Server {
   }
 
   int print(const std::string& text, const std::vector<std::string>& warnings) const;
-  // Signals are blocked before any thread exists.
+  // Blocks the signals before any thread exists.
   sigset_t begin(const std::string& log_level, const std::string& log_format) const;
   void tell(const std::vector<std::string>& warnings) const;
   static void tell(const config::Reread& reread);
@@ -127,8 +125,8 @@ class Server {
       const std::vector<config::ReplacedValue>& replaced) const;
   static void tell_not_read(const std::string& why);
   void say_ready(const std::string& address, std::uint16_t port) const;
-  // The process ends by SIGALRM then, or as process 1 with status 142, whatever its threads do. 0
-  // takes that back.
+  // Ends the process after `time`, whatever its threads do: by SIGALRM, or with status 142 if it is
+  // process 1. A `time` of 0 cancels this.
   static void end_after(std::chrono::seconds time);
   static Asked next_signal(const sigset_t& signals);
 

@@ -15,7 +15,7 @@
 namespace gantry::process {
 namespace {
 
-// As far as they are known; both count the threads of all its processes.
+// Describes the user's and the container's limits, where known. Each covers all their processes.
 std::string limits() {
   std::string text = "that of its user (ulimit -u";
   rlimit limit{};

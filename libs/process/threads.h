@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a process may have the threads that it needs.
+// Checks that a process can create the threads that it needs.
 #pragma once
 
 #include "base/result.h"
 
 namespace gantry::process {
 
-// Call it before anything is started: it creates `count` threads at once and lets them end. The
-// error names the limit that is too low; otherwise a part of the server would be missing later.
+// Creates `count` threads at once and lets them end. Call it before starting anything, or a part of
+// the server could be missing later. The error names the limit that is too low.
 Result<void> check_threads(int count);
 
 }  // namespace gantry::process
