@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What each error number means. `gantry explain` and docs/reference/errors.md show these texts.
+// The explanation of each error number, as shown by `gantry explain` and docs/reference/errors.md.
 #pragma once
 
 #include <span>
@@ -16,7 +16,7 @@ struct Entry {
   std::string_view title;
   std::string_view why;
   std::string_view remedy;
-  std::string_view page{};  // below docs/; empty: there is nothing more to read
+  std::string_view page{};  // relative to docs/; empty if there is no further reading
 };
 
 struct Section {

@@ -128,15 +128,15 @@ std::string number_of(Cause cause);
 
 // The first number in a message. One from a newer server may be missing in our catalogue.
 std::optional<Cause> cause_in(std::string_view message);
-// What a person may type: "GTY-201", "201", or a whole message.
+// Parses user input: "GTY-201", "201", or a whole message.
 std::optional<Cause> parse_cause(std::string_view text);
 // The number in the error's message, or else the general one for its code.
 Cause cause_of(const Error& error);
-// The same for a server that does not start, where the codes say more.
+// Like cause_of(), for a server that fails to start. There the codes map to more specific causes.
 Cause cause_of_failed_start(const Error& error);
 
-// Puts the number at the end of the first line. A message that has a number keeps it, because
-// whoever was closer to the failure knew more about it.
+// Appends the number to the first line. A message that already has a number keeps it, because the
+// code closer to the failure knew more about it.
 std::string numbered(Cause cause, std::string message);
 std::string numbered(const Error& error);
 
