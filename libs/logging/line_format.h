@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two shapes of a log line. Pure functions, so that the shapes can be tested byte by byte.
+// The two formats of a log line. Pure functions, so that they can be tested byte by byte.
 #pragma once
 
 #include <cstdint>

@@ -128,7 +128,7 @@ std::string format_message(std::int64_t suppressed, fmt::string_view format,
   std::string message;
   try {
     message = fmt::vformat(format, args);
-  } catch (const std::exception& e) {  // a formatter of a user type refused its value
+  } catch (const std::exception& e) {  // the formatter of a user type threw
     message = fmt::format("log line could not be formatted format=\"{}\" reason=\"{}\"",
                           std::string_view(format.data(), format.size()), e.what());
   }

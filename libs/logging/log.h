@@ -39,7 +39,7 @@ Result<Format> parse_format(std::string_view text);
 struct Options {
   Level level = Level::kInfo;
   Format format = Format::kText;
-  // Takes each finished line, without its newline, instead of stderr. Called by one thread at a
+  // Receives each finished line, without its newline, instead of stderr. Called by one thread at a
   // time. For tests and for embedding.
   std::function<void(std::string_view line)> sink{};
 };
@@ -60,15 +60,14 @@ void write(Level level, std::string_view module, std::int64_t suppressed, fmt::s
            fmt::format_args args);
 }  // namespace internal
 
-// Holds one call site to at most one line per interval, so that a failing disk or peer cannot fill
-// the log. Make it `static` at the call site or a member of the object it should count for.
-// Thread-safe.
+// Limits one call site to one line per interval, so that a failing disk or peer cannot fill the
+// log. Make it `static` at the call site, or a member for a limit per object. Thread-safe.
 class RateLimit {
  public:
   explicit RateLimit(std::int64_t interval_ms, const Clock& clock = system_clock());
 
-  // If a line may be written now: how many were held back since the last one. Otherwise counts
-  // this one as held back and returns nothing.
+  // If a line may be written now, returns the number of lines suppressed since the last one.
+  // Otherwise counts this line as suppressed and returns nullopt.
   std::optional<std::int64_t> admit();
 
  private:
@@ -108,7 +107,7 @@ class Logger {
     emit(Level::kTrace, format, fmt::make_format_args(args...));
   }
 
-  // The same through a rate limit. A line that follows held-back ones ends in ` suppressed=<n>`.
+  // Rate-limited variants. A line that follows suppressed ones ends in ` suppressed=<n>`.
   template <class... Args>
   void error(RateLimit& limit, fmt::format_string<Args...> format, Args&&... args) const {
     emit(Level::kError, limit, format, fmt::make_format_args(args...));
