@@ -12,14 +12,15 @@
 
 namespace gantry {
 
-std::string text_at(const nlohmann::json& json, const char* pointer);  // "" without it
+// Returns "" if the field is missing.
+std::string text_at(const nlohmann::json& json, const char* pointer);
 std::optional<std::int64_t> number_at(const nlohmann::json& json, const char* pointer);
 std::optional<bool> flag_at(const nlohmann::json& json, const char* pointer);
-// Null without it.
+// Returns a JSON null if the field is missing.
 const nlohmann::json& value_at(const nlohmann::json& json, const char* pointer);
-// Empty without it.
+// Returns an empty array if the field is missing.
 const nlohmann::json& array_at(const nlohmann::json& json, const char* pointer);
-// The members of an object whose values are texts.
+// Returns the object's members whose values are strings.
 std::map<std::string, std::string, std::less<>> texts_at(const nlohmann::json& json,
                                                          const char* pointer);
 

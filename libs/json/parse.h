@@ -7,7 +7,7 @@
 
 namespace gantry {
 
-// `is_discarded()` if the text is no JSON.
+// The result `is_discarded()` if the text is not valid JSON.
 nlohmann::json parse_json(std::string_view text);
 
 }  // namespace gantry
