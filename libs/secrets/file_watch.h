@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Notices that files with secrets have been replaced. Not thread-safe; Renewed (reloadable.h) is.
+// Detects that files with secrets have been replaced. Not thread-safe; Reloadable is.
 #pragma once
 
 #include <array>
@@ -18,9 +18,9 @@ class FileWatch {
 
   FileWatch(std::vector<std::string> paths, const Clock& clock);
 
-  // True once for each change. Looks at the files at most once per interval.
+  // Returns true once for each change. Checks the files at most once per interval.
   bool changed();
-  // What became of that change.
+  // These two log whether the change was accepted or rejected.
   void log_taken() const;
   static void log_refused(const Error& why);
 

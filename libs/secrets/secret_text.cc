@@ -32,8 +32,8 @@ Result<std::vector<std::string>> read_lines(const std::string& path) {
 std::string random_secret() {
   constexpr std::size_t kLength = 32;
   constexpr std::string_view kCharacters =
-      "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";  // none that look alike
-  std::random_device random;                                        // the system's
+      "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";  // no look-alikes
+  std::random_device random;                                        // the system's entropy source
   std::uniform_int_distribution<std::size_t> any(0, kCharacters.size() - 1);
   std::string secret;
   while (secret.size() < kLength) secret += kCharacters[any(random)];
