@@ -17,7 +17,7 @@ inline constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max(
 
 class MemoryBudget {
  public:
-  // `of_what` is a literal in the plural, such as "topics".
+  // `of_what` is a plural noun, such as "topics". It must be a string literal.
   explicit MemoryBudget(std::string_view of_what, std::size_t bytes_max = kUnlimited,
                         Holds holds = Holds::kLasting)
       : of_what_(of_what), bytes_max_(bytes_max), pressure_limit_(holds) {}
