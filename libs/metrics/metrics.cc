@@ -133,8 +133,8 @@ class Collection final : public Sink {
     return bytes;
   }
 
-  // The family of that name, or nullptr if the name is already taken by another shape: one name
-  // with two types would make the whole exposition unreadable.
+  // Returns the family of that name, or nullptr if the name is already taken by another shape. One
+  // name with two types would make the whole exposition unreadable.
   Family* find(const MetricSpec& spec) {
     const auto [at, is_new] = families_.try_emplace(spec.name, Family{&spec, {}});
     const MetricSpec& known = *at->second.spec;
@@ -196,7 +196,7 @@ Histogram::Histogram(std::span<const double> bounds) : bounds_(bounds), counts_(
 }
 
 void Histogram::observe(double value) {
-  // A dozen bounds at most: scanning beats searching. Prometheus' bounds are inclusive.
+  // With a dozen bounds at most, a linear scan is fastest. Prometheus' bounds are inclusive.
   std::size_t i = 0;
   while (i < bounds_.size() && value > bounds_[i]) ++i;
   counts_[i].store(counts_[i].load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
@@ -240,7 +240,7 @@ struct Registry::State {
     for (const auto& [id, collector] : collectors) collector(collection);
   }
 
-  // Puts every living cell into `collection`; forgets the others.
+  // Adds every live cell to `collection`, and forgets the expired ones.
   void collect_cells(Collection& collection) {
     const std::lock_guard lock(cells_mutex);
     std::erase_if(cells, [&](const Series& series) {

@@ -60,7 +60,7 @@ class Gauge {
   std::atomic<double> value_{0};
 };
 
-// Counts by upper bound, as a cell or as the sum of several.
+// Counts per bucket, of one cell or summed over several.
 struct HistogramSnapshot {
   std::vector<std::int64_t> counts;  // per bucket, not cumulative; the last one is +Inf
   double sum = 0;
@@ -80,8 +80,8 @@ class Histogram {
   std::atomic<double> sum_{0};
 };
 
-// Takes the samples of a collector during one scrape. A wrong shape (histogram into a gauge family)
-// is dropped.
+// Receives the samples of a collector during one scrape. A sample of the wrong shape (a histogram
+// for a gauge family) is dropped.
 class Sink {
  public:
   virtual ~Sink() = default;
@@ -102,19 +102,19 @@ class Registry {
   Registry(const Registry&) = delete;
   Registry& operator=(const Registry&) = delete;
 
-  // Makes one more cell of that series. The caller owns it; when the last owner lets it go, the
+  // Creates another cell of that series. The caller owns it; when the last owner releases it, the
   // series leaves the exposition (e.g. the topic was deleted). `spec` must outlive the registry.
   std::shared_ptr<Counter> counter(const MetricSpec& spec, Labels labels = {});
   std::shared_ptr<Gauge> gauge(const MetricSpec& spec, Labels labels = {});
   std::shared_ptr<Histogram> histogram(const MetricSpec& spec, Labels labels = {});
 
-  // Runs `collector` at each scrape for as long as the returned handle lives. Letting the handle go
+  // Runs `collector` at each scrape for as long as the returned handle lives. Destroying the handle
   // waits for a scrape in progress.
   [[nodiscard]] std::shared_ptr<void> add_collector(Collector collector);
 
   // The exposition in Prometheus text format 0.0.4, families sorted by name.
   std::string scrape();
-  // The same series with their common labels, each once, family by family.
+  // Passes the series of scrape() to `sink` with their common labels, each once, family by family.
   void collect(Sink& sink);
 
  private:

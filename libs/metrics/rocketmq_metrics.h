@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The metric families of a RocketMQ 5 broker: name, type, buckets. Which labels a family carries
-// besides the common ones (cluster, node_type, node_id) stands beside it. Common label values of
-// RocketMQ: node_type="broker", node_id = brokerName, cluster = brokerClusterName.
+// The metric families of a RocketMQ 5 broker: name, type, buckets. The comments list each family's
+// labels besides the common ones (cluster, node_type, node_id). Common label values of RocketMQ:
+// node_type="broker", node_id = brokerName, cluster = brokerClusterName.
 #pragma once
 
 #include <array>
