@@ -90,7 +90,7 @@ Result<void> SetClient::waits(const std::string& uuid) const {
 }
 
 Result<void> SetClient::tell_waiting(const std::string& text) const {
-  // It may quote what a server has said.
+  // The text may quote a server's response, so invalid UTF-8 is replaced.
   const Json body{{"text", text}};
   return change("PUT", "/v1/members/waiting",
                 body.dump(-1, ' ', false, Json::error_handler_t::replace));

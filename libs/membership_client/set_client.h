@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the members of a broker set from its leader, and changes them. Talks HTTP to one broker of
-// the set, which is the leader or names the leader. Blocks; any thread.
+// Reads and changes the members of a broker set through its leader. Uses the HTTP API of one broker
+// of the set, which is the leader or names the leader. Blocks; any thread.
 #pragma once
 
 #include <chrono>
@@ -13,33 +13,34 @@
 
 namespace gantry::membership_client {
 
-// What a broker says when it does not do what it was asked for.
+// Returns the reason that a broker gives for rejecting a request.
 std::string why_refused(const http::Response& answer);
 
 class SetClient {
  public:
-  // A change is answered when it is committed, for which the broker waits ten seconds at most.
+  // The broker responds to a change once it is committed, and waits at most ten seconds for that.
   static constexpr std::chrono::milliseconds kAnswerMax{12'000};
 
   explicit SetClient(std::string host_port) : host_port_(std::move(host_port)) {}
   const std::string& host_port() const { return host_port_; }
 
-  // Errors of all: kUnavailable: no leader, or ask again in a moment; kConflict, kNotFound,
-  // kInvalidArgument: refused; kTimeout: no answer. The message says why.
+  // All methods fail with kUnavailable if there is no leader or a retry may succeed, kTimeout
+  // without a response, and kConflict, kNotFound or kInvalidArgument if rejected. The message says
+  // why.
   Result<SetState> state(std::chrono::milliseconds timeout = kAnswerMax) const;
-  // The same as that broker's member knows it, also while there is no leader.
+  // Like state(), but returns that broker's own view. Works without a leader.
   Result<SetState> own_state(std::chrono::milliseconds timeout = kAnswerMax) const;
   Result<void> join(const std::string& uuid, const std::string& address) const;
   Result<void> promote(const std::string& uuid) const;
   Result<void> demote(const std::string& uuid) const;
   Result<void> remove(const std::string& uuid) const;
-  // Returns when that member leads.
+  // Returns once that member is the leader.
   Result<void> transfer_leadership(const std::string& uuid) const;
-  // Whether the others can do without that member for a while.
+  // Succeeds if the set can run without that member for a while.
   Result<void> may_stop(const std::string& uuid) const;
-  // That member has drained, but the others may count on it for the next three seconds.
+  // Reports that the member, although drained, stays available for the next three seconds.
   Result<void> waits(const std::string& uuid) const;
-  // What people are shown who ask for the members.
+  // Sets SetState::waiting, which users see when they list the members.
   Result<void> tell_waiting(const std::string& text) const;
 
  private:

@@ -8,7 +8,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Less than a learner may lag to become a voter; more is a member that catches up.
+// A member that lags more is still catching up. This is below the limit for promoting a learner.
 constexpr std::int64_t kLagMax = 8 << 20;
 
 SetMember parse_member(const Json& json) {
