@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Walks a hash table in slices, between which the table may change. Every entry that is there all
-// the time is visited. After a rehash the walk begins again, so an entry can be visited twice.
+// Walks a hash table in slices, between which the table may change. Every entry that stays in the
+// table throughout is visited. A rehash restarts the walk, so an entry can be visited twice.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why a server is not ready: a message for people and a reason code for programs. The reasons are
-// part of the answer to /readyz?format=json: the sidecar turns them into Kubernetes Events, and
+// part of the response to /readyz?format=json: the sidecar turns them into Kubernetes Events, and
 // docs/operations/kubernetes.md lists them.
 #pragma once
 
@@ -11,12 +11,12 @@ namespace gantry {
 
 struct NotReady {
   std::string text{};
-  std::string_view reason{};  // one of the constants below; empty: there is none
+  std::string_view reason{};  // one of the constants below, or empty
 };
 
 namespace reason {
 
-// These pass by themselves, or somebody has asked for them.
+// These states are temporary or intentional.
 inline constexpr std::string_view kStarting = "Starting";
 inline constexpr std::string_view kStopping = "Stopping";
 inline constexpr std::string_view kInMaintenance = "InMaintenance";

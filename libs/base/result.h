@@ -16,7 +16,7 @@ enum class ErrorCode {
   kCorrupt,   // bytes from disk or network that do not decode or fail their checksum
   kIo,        // a system call failed; message carries the path and errno text
   kDiskFull,  // ENOSPC or EDQUOT
-  kBusy,      // a limit was reached; try again
+  kBusy,      // a limit was reached; retry later
   kTimeout,
   kUnavailable,  // the peer is unreachable, or this process is shutting down
   kUnsupported,

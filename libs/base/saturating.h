@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Arithmetic on numbers that a client has chosen: a result that does not fit becomes the nearest
-// one that does.
+// Saturating arithmetic for numbers that a client has chosen: a result that would overflow is
+// clamped.
 #pragma once
 
 #include <concepts>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bytes that no longer change, so that threads can pass them on without a copy.
+// Immutable bytes that threads can share without copying.
 #pragma once
 
 #include <cstddef>

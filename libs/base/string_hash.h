@@ -62,7 +62,7 @@ class LastFound {
     return *this;
   }
 
-  // Null unless `name` is what was found last.
+  // Returns null unless `name` is the key that was found last.
   V* get(std::string_view name) const {
     return value_ != nullptr && same_text(name, name_) ? value_ : nullptr;
   }
@@ -75,7 +75,7 @@ class LastFound {
   void forget() { value_ = nullptr; }
 
  private:
-  std::string_view name_;  // the entry's own
+  std::string_view name_;  // points to the entry's key
   V* value_ = nullptr;
 };
 

@@ -56,7 +56,7 @@ Result<std::string> decode_text(std::string bytes) {
   if (has_utf16_mark(bytes))
     return from_utf16(std::string_view(bytes).substr(2), bytes[0] == '\xFF');
   if (bytes.starts_with("\0\0\xFE\xFF"sv)) return from_utf16(bytes, false);  // UTF-32: an error
-  // Without a mark, UTF-16 shows by the zero bytes of its first two characters.
+  // Without a byte order mark, detect UTF-16 by the zero bytes of the first two characters.
   if (bytes.size() >= 4 && (bytes[0] == 0) != (bytes[1] == 0) && bytes[2] * bytes[3] == 0) {
     return from_utf16(bytes, bytes[1] == 0);
   }

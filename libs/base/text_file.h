@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Text as editors save it: with a byte order mark, as UTF-16, or with any kind of line ending.
+// Decodes text as editors save it: with a byte order mark, as UTF-16, or with any line ending.
 #pragma once
 
 #include <istream>
@@ -11,8 +11,8 @@
 
 namespace gantry {
 
-// The text as UTF-8 without a byte order mark. Bytes that are not UTF-16 stay as they are.
-// kInvalidArgument: UTF-32, or incomplete UTF-16.
+// Returns the text as UTF-8 without a byte order mark. Input that is not UTF-16 is not converted.
+// Fails with kInvalidArgument for UTF-32 or incomplete UTF-16.
 Result<std::string> decode_text(std::string bytes);
 
 // Lines end with LF, CR LF or CR.
@@ -22,13 +22,13 @@ std::vector<std::string> split_lines(std::string_view text);
 class LineReader {
  public:
   explicit LineReader(std::istream& in) : in_(in) {}
-  // False at the end of the input.
+  // Returns false at the end of the input.
   Result<bool> next(std::string& line);
 
  private:
   std::istream& in_;
   bool is_first_ = true;
-  std::vector<std::string> remaining_;  // of an input that was read at once, the last line first
+  std::vector<std::string> remaining_;  // lines of an input that was read at once, in reverse order
 };
 
 }  // namespace gantry

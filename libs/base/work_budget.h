@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How much of a long job may still be done in this loop iteration. The job reports an estimate of
-// each piece's cost and reads no clock, so it is split in the same way in every run.
+// Limits how much of a long job runs in one loop iteration. The job reports an estimate of each
+// piece's cost and reads no clock, so it is split in the same way in every run.
 #pragma once
 
 #include <chrono>
