@@ -63,13 +63,13 @@ class Encoder final : public metrics::Sink {
   }
 
  private:
-  // For one more point.
+  // Returns the metric to which the next data point is added, and counts that point.
   proto::Metric& metric_for(const metrics::MetricSpec& spec) {
     if (points_ == kPointsPerRequest) flush();
     ++points_;
     if (metric_ != nullptr && spec_ == &spec) return *metric_;
     proto::ScopeMetrics& scope = *request_.mutable_resource_metrics()->mutable_scope_metrics();
-    scope.mutable_scope()->set_name("broker-meter");  // as RocketMQ's
+    scope.mutable_scope()->set_name("broker-meter");  // as in RocketMQ
     spec_ = &spec;
     metric_ = scope.add_metrics();
     set_name_and_unit(*metric_, spec.name);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pushes a registry's metrics to an OpenTelemetry collector at intervals, on a thread of its own.
-// A failed export is logged and not repeated: the next one has the cumulative values.
+// Pushes a registry's metrics to an OpenTelemetry collector at intervals, on its own thread. A
+// failed export is logged and not retried, because the next one has the cumulative values.
 #pragma once
 
 #include <chrono>
