@@ -22,7 +22,7 @@ namespace gantry::ops {
 namespace {
 
 constexpr Logger kLog("operator");
-// Longer than a pass over thousands of resources takes, with an API server that is slow.
+// Longer than a pass over thousands of resources takes, even with a slow API server.
 constexpr std::chrono::minutes kHang{10};
 
 constexpr metrics::MetricSpec kGroupLag{
@@ -38,7 +38,7 @@ constexpr metrics::MetricSpec kGroupConsumers{"gantry_operator_group_consumers",
                                               metrics::MetricType::kGauge,
                                               "Online consumers of a group with spec.scaling"};
 
-// For remoting. It also decides whether this process asks the brokers over HTTP or HTTPS.
+// Reads the remoting client's settings. They also select HTTP or HTTPS for requests to brokers.
 Result<net::ClientSecurity> read_security(const config::OperatorConfig& config) {
   auto credentials = GANTRY_TRY(access::follow_credentials(
       "innerClientAuthenticationCredentials", config.inner_client_authentication_credentials));
@@ -116,7 +116,7 @@ Result<void> OperatorApp::Impl::start() {
   return {};
 }
 
-// Neither API server nor brokers: a probe that fails because of them would restart what works.
+// The probes ignore the API server and the brokers, so their outages do not restart a healthy pod.
 Result<void> OperatorApp::Impl::start_http() {
   const auto check_progress = [this]() -> http::CheckResult {
     const auto busy = reconciler_->busy_for();
@@ -165,7 +165,7 @@ void OperatorApp::Impl::count_lags(metrics::Sink& sink) const {
   }
 }
 
-// For scalers that ask for JSON, such as KEDA's metrics-api.
+// Serves scalers that poll a JSON endpoint, such as KEDA's metrics-api.
 http::Response OperatorApp::Impl::lag(const std::string& group) const {
   const auto entry = reconciler_->lags().get(group);
   if (!entry) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator of one cluster: a reconciler with its HTTP (health, metrics). Used by
+// The operator of one cluster: a reconciler and an HTTP server for health and metrics. Used by
 // gantry-operator and, in-process, by tests.
 #pragma once
 
@@ -14,16 +14,16 @@ namespace gantry::ops {
 
 class OperatorApp {
  public:
-  static constexpr int kThreads = 13;  // at a time, and three for each allowed namespace
+  static constexpr int kThreads = 13;  // at most, plus three for each allowed namespace
 
-  // The environment names the pod and the API server; it is asked in start() only.
+  // `environment` identifies the pod and the API server. It is read only in start().
   explicit OperatorApp(config::OperatorConfig config,
                        kube::Environment environment = kube::process_environment());
-  ~OperatorApp();  // stops
+  ~OperatorApp();  // calls stop()
   OperatorApp(const OperatorApp&) = delete;
   OperatorApp& operator=(const OperatorApp&) = delete;
 
-  // Does not wait for API server or brokers.
+  // Does not wait for the API server or the brokers.
   Result<void> start();
   void stop();  // idempotent
   std::uint16_t http_port() const;

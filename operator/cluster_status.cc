@@ -25,7 +25,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr Logger kLog("operator");
-// Reasons of conditions that need a person, and therefore also get a Warning Event.
+// Condition reasons that need manual action, and therefore also get a Warning Event.
 constexpr std::array<std::string_view, 6> kAlarming{"PasswordNotApplied",  "MajorityColocated",
                                                     "SetRemovedUndrained", "SecurityStepSkipped",
                                                     "BackupFailed",        "Fenced"};
@@ -40,7 +40,7 @@ ClusterStatus::ClusterStatus(const config::OperatorConfig& config, const std::st
       events_(events),
       connections_(connections),
       names_(names),
-      // A variable, because the image of an earlier release would reject an unknown key.
+      // Not a config key, because the image of an earlier release would reject an unknown key.
       administrator_{name_space, kube::process_environment()("GANTRY_ACCESS_SECRET")},
       leaving_(config, client, name_space, connections, names, system_clock()),
       pods_(client, name_space, config.release_name),

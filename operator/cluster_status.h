@@ -28,12 +28,12 @@ class ClusterStatus {
     ClusterGauges gauges{};
   };
 
-  // Everything given outlives it.
+  // All arguments must outlive this.
   ClusterStatus(const config::OperatorConfig& config, const std::string& name_space,
                 kube::ApiClient& client, kube::Events& events, client::Connections& connections,
                 client::NameServer& names);
 
-  // `own`: the GantryCluster with its previous status.
+  // `own` is the GantryCluster, with its previous status.
   Observation observe(const CustomResource& own, const ClusterView& cluster,
                       const kube::CopyView& backups, const std::stop_token& stop);
   LeavingSets& leaving() { return leaving_; }
@@ -53,7 +53,7 @@ class ClusterStatus {
   kube::Events& events_;
   client::Connections& connections_;
   client::NameServer& names_;
-  const AdministratorSecret administrator_;  // without a name: there is no access control
+  const AdministratorSecret administrator_;  // its name is empty without access control
   LeavingSets leaving_;
   PodMapReader pods_;
   LeaderSpread spread_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry-operator: the process around the operator.
+// The entry point of gantry-operator.
 #include <memory>
 #include <utility>
 

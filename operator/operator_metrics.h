@@ -15,7 +15,7 @@
 
 namespace gantry::ops {
 
-// Only the operator that leads has them.
+// Only the operator that holds the lease exports these gauges.
 struct ClusterGauges {
   std::map<std::string, bool> colocated{};  // by broker set
   std::optional<std::size_t> removed_sets{};

@@ -24,10 +24,10 @@ using std::chrono::milliseconds;
 using Json = nlohmann::json;
 
 constexpr Logger kLog("operator");
-constexpr milliseconds kSoon{2000};              // after what could not be done
+constexpr milliseconds kSoon{2000};              // retry delay after an incomplete pass
 constexpr milliseconds kReportInterval{10'000};  // rates and lags change all the time
 constexpr const char* kUidsSuffix = ".uids";
-constexpr const char* kDeleting = "deleting";  // of the status of a GantryCluster
+constexpr const char* kDeleting = "deleting";  // a status field of GantryCluster
 
 // The cluster operator cannot report its own absence, and its last condition would seem to describe
 // the new spec. Returns the resource's version, which keeps the patch from replacing a newer one.
@@ -114,7 +114,7 @@ void Reconciler::stop() {
   switchovers_->request_stop();
   for (const Managed& managed : managed_) managed.resources->request_stop();
   if (thread_.joinable()) thread_.join();
-  // Only now: nobody else may act before this one has ended.
+  // Release the lease only after the thread has ended, so that two operators never act at once.
   lease_.stop();
   all_clusters_->stop();
   backups_->stop();
@@ -135,7 +135,7 @@ void Reconciler::wake() {
   woken_.notify_all();
 }
 
-// Their status changes all the time, also by our doing.
+// Ignores status changes, which happen all the time and include this operator's own.
 void Reconciler::wake_if_clusters_differ() {
   std::string seen;
   for (const auto& [name, object] : all_clusters_->view().objects) {
@@ -150,7 +150,7 @@ void Reconciler::wake_if_clusters_differ() {
 void Reconciler::run(const std::stop_token& stop) {
   pthread_setname_np(pthread_self(), "reconciler");
   std::int64_t compare_us = 0;  // when to compare everything again
-  milliseconds again = kSoon;   // after what could not be done
+  milliseconds again = kSoon;   // retry delay after an incomplete pass
   for (;;) {
     const std::int64_t left_us = compare_us - system_clock().steady_us();
     bool woken = false;
@@ -179,7 +179,7 @@ bool Reconciler::pass(bool compare, const std::stop_token& stop) {
   if (!lease_.held()) {
     own_.reset();
     metrics_.observed({});
-    take_deleted(nullptr);  // whoever leads has seen them
+    take_deleted(nullptr);  // the leading operator has seen these deletions
     return true;
   }
   const kube::CopyView clusters = all_clusters_->view();
@@ -198,7 +198,7 @@ bool Reconciler::pass(bool compare, const std::stop_token& stop) {
   }
   switchovers_->take_deleted();
   bool settled = switchover_reconciler_.pass(switchovers_->view(), cluster, stop);
-  report(cluster, stop);  // also what is to be deleted, before that is done
+  report(cluster, stop);  // records pending deletions before they are carried out
   if (!compare) return true;
   const std::vector<BrokerSet> admitted =
       cluster.site.is_active() && !cluster.paused && !cluster.dry_run
@@ -220,7 +220,7 @@ bool Reconciler::reconcile(Managed& managed, const ClusterView& cluster,
                            const std::stop_token& stop) {
   const kube::CopyView resources = managed.resources->view();
   take_deleted(&cluster);  // so that no deletion in that view counts as unseen
-  // A deletion that is newer than the view waits for the next pass, which it has asked for.
+  // If the view still shows a deleted resource, wait for the pass that the deletion has triggered.
   const auto is_deleted = [&](const auto& entry) {
     return managed.deletions.uids.contains(entry.second->uid);
   };
@@ -284,8 +284,8 @@ ClusterView Reconciler::look_at_cluster(const kube::CopyView& clusters) {
   return cluster;
 }
 
-// The primary's operator deletes topics and equips new sets, so a later switch must not repeat
-// that.
+// The primary's operator deletes topics and initializes new sets. Record that as done, so that this
+// operator does not repeat it after a switchover.
 void Reconciler::leave_to_primary(const SiteView& site) {
   for (Managed& managed : managed_) managed.deletions = {};
   Names equipped = new_sets_.equipped();
@@ -305,7 +305,8 @@ ClusterView Reconciler::with_leaving_sets(ClusterView cluster) {
   return cluster;
 }
 
-// A report belongs to a ConfigMap of the release, and ends with it.
+// A GantryCluster that is only a report is owned by a ConfigMap of the release, and deleted with
+// it.
 kube::ApiResult<kube::Object> Reconciler::create_report(const std::stop_token& stop) {
   Json metadata{{"name", config_.cluster_resource}};
   if (!config_.owner_config_map.empty()) {
@@ -402,7 +403,7 @@ void Reconciler::report(const ClusterView& cluster, const std::stop_token& stop)
       config_.managed ? add_unseen_edit(all_clusters_->view(), *own_, conditions) : "";
   auto status = new_status(*own_, conditions, more, system_clock().wall_ms());
   if (!status) return;
-  if (config_.managed) status->erase("observedGeneration");  // the cluster operator's field
+  if (config_.managed) status->erase("observedGeneration");  // owned by the cluster operator
   Json patch = parse_json(status_patch(cluster_kind(), own_->name, *status));
   if (!version.empty()) patch["metadata"]["resourceVersion"] = version;
   const auto told = clusters_.apply_status(own_->name, patch.dump(), kFieldManager, stop);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that compares what the resources ask for with what brokers have, and brings the brokers
-// there: when a resource changes, when something could not be done a moment ago, and after a while
-// in any case. Acts only while it holds the lease, so that there is one of several operators.
+// A thread that makes the brokers match the custom resources. It runs a pass when a resource
+// changes, soon after an incomplete pass, and periodically. It acts only while it holds the lease,
+// so only one of several operators is active.
 //
-// Brokers serve without it, and it needs no memory: whatever it was doing when it ended, the next
-// pass finds out what is missing.
+// Brokers keep serving without it, and it is stateless: after an interruption, the next pass finds
+// the remaining work.
 #pragma once
 
 #include <atomic>
@@ -50,16 +50,16 @@ class Reconciler {
   Reconciler& operator=(const Reconciler&) = delete;
 
   void start();
-  void stop();  // idempotent; gives the lease back
+  void stop();  // idempotent; releases the lease
 
-  // Any thread.
+  // Thread-safe.
   bool leads() const { return lease_.held(); }
-  LagCache& lags() { return lags_; }           // the groups' statuses show what it holds
+  LagCache& lags() { return lags_; }           // the source of the groups' status figures
   kube::CopyView groups() const;               // all GantryConsumerGroups
-  std::chrono::milliseconds busy_for() const;  // with one pass; zero: it waits
+  std::chrono::milliseconds busy_for() const;  // duration of the current pass; zero if idle
 
  private:
-  // A kind of resource with what keeps its things at the brokers.
+  // A resource kind, with its cached resources and its reconciler.
   struct Managed {
     std::unique_ptr<ManagedKind> kind;
     std::unique_ptr<ResourceCopies> resources;
@@ -70,23 +70,21 @@ class Reconciler {
   void run(const std::stop_token& stop);
   void wake();
   void wake_if_clusters_differ();
-  // `compare`: not only how the cluster is. False: another one soon may do what this one could not.
+  // If `compare` is false, only reports the cluster's status. Returns false if a retry is due soon.
   bool pass(bool compare, const std::stop_token& stop);
   bool reconcile(Managed& managed, const ClusterView& cluster, const std::stop_token& stop);
-  // Also the topics that have no resource.
+  // Also handles the topics that have no resource.
   bool reconcile_topics(Managed& topics, const ClusterView& cluster,
                         const std::vector<BrokerSet>& admitted, const std::stop_token& stop);
   ClusterView look_at_cluster(const kube::CopyView& clusters);
   void leave_to_primary(const SiteView& site);
   ClusterView with_leaving_sets(ClusterView cluster);
-  // Finds or makes the GantryCluster, and takes over what the operator before this one has left
-  // undone.
+  // Finds or creates the GantryCluster, and resumes the previous operator's unfinished work.
   void begin_to_lead(const std::stop_token& stop);
   kube::ApiResult<kube::Object> create_report(const std::stop_token& stop);
-  // `cluster`: null to discard them.
+  // Collects the deleted resources. Discards them if `cluster` is null.
   void take_deleted(const ClusterView* cluster);
-  // Into the status of the GantryCluster, when it is time or the list of what is to be deleted has
-  // changed.
+  // Updates the GantryCluster's status if that is due or the pending deletions have changed.
   void report(const ClusterView& cluster, const std::stop_token& stop);
   nlohmann::json doomed_json() const;
 
@@ -94,7 +92,7 @@ class Reconciler {
   const Place place_;
   OperatorMetrics metrics_;
   LagCache lags_;
-  kube::ApiClient client_;  // of the thread
+  kube::ApiClient client_;  // used by the reconciler thread
   kube::Events events_;
   kube::Objects clusters_;
   client::Connections connections_;
@@ -106,7 +104,7 @@ class Reconciler {
   std::vector<Managed> managed_;
   std::unique_ptr<kube::ObjectCopy> all_clusters_, backups_, switchovers_;
   kube::LeaderElector lease_;
-  std::optional<CustomResource> own_;  // the GantryCluster, as last written; none: not leading
+  std::optional<CustomResource> own_;  // the GantryCluster as last written; empty unless leading
   nlohmann::json told_doomed_;
   SiteRole role_ = SiteRole::kNone;  // as of the last pass
   std::int64_t report_due_us_ = 0;
@@ -115,7 +113,7 @@ class Reconciler {
   std::mutex mutex_;
   std::condition_variable_any woken_;
   bool wake_ = false;
-  std::string clusters_seen_;  // by the thread of that copy
+  std::string clusters_seen_;  // used by the thread of all_clusters_
   std::jthread thread_;
 };
 

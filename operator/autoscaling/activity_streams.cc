@@ -8,7 +8,7 @@
 namespace gantry::ops {
 namespace {
 
-constexpr std::size_t kStreamsMax = 20'000;  // KEDA polls for a group that gets none
+constexpr std::size_t kStreamsMax = 20'000;  // KEDA polls for groups without a stream
 
 }  // namespace
 
@@ -17,7 +17,7 @@ class ActivityStreams::Stream final : public Reactor {
   Stream(ActivityStreams& all, const std::string& key)
       : all_(all), place_(all.streams_.emplace(key, this)) {}
 
-  // The caller of these two holds the mutex.
+  // The caller of end() and advance() must hold the mutex.
   void end(grpc::Status status) {
     if (!status_) status_ = std::move(status);
     advance();

@@ -13,7 +13,7 @@
 
 namespace gantry::ops {
 
-// Any thread. It must outlive the gRPC server.
+// Thread-safe. Must outlive the gRPC server.
 class ActivityStreams {
  public:
   using Reactor = grpc::ServerWriteReactor<externalscaler::IsActiveResponse>;
@@ -23,7 +23,7 @@ class ActivityStreams {
   ActivityStreams(const ActivityStreams&) = delete;
   ActivityStreams& operator=(const ActivityStreams&) = delete;
 
-  // The result deletes itself when the call is over. A group that is not known yet is waited for.
+  // The reactor deletes itself when the call ends. For an unknown group, the stream stays open.
   Reactor* open(const std::string& key);
   void end_all();
 
@@ -31,7 +31,7 @@ class ActivityStreams {
   class Stream;
 
   LagCache& cache_;
-  std::mutex mutex_;  // also for the streams' state
+  std::mutex mutex_;  // also guards the streams' state
   std::multimap<std::string, Stream*> streams_;
   bool is_ending_ = false;
 };

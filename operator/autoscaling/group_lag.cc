@@ -75,7 +75,7 @@ Result<GroupLoad> load_at_earlier_release(client::Broker& leader, const GroupTop
   return load;
 }
 
-// Asks for the first groups, as many as fit into one request.
+// Requests the loads of as many of the first `groups` as fit into one request.
 Result<protocol::Summaries> ask_for_loads(client::Broker& leader,
                                           std::span<const GroupTopics> groups, bool is_draining) {
   constexpr std::size_t kNamesMax = protocol::SummariesHeader::kNamesMax;

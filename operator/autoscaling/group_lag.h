@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the load of consumer groups from one broker set. Lag follows from what is committed, so it
-// is known while no consumer is online, and includes the messages that are being worked on.
+// Reads the load of consumer groups from one broker set. Lag is computed from committed progress,
+// so it is known while no consumer is online, and includes the messages in flight.
 #pragma once
 
 #include <span>
@@ -22,13 +22,13 @@ struct GroupTopics {
   bool operator==(const GroupTopics&) const = default;
 };
 
-// Whether the group consumes the lite topics of that topic instead of its queues. Errors: the
-// leader does not answer.
+// Whether the group consumes the lite topics of `topic` instead of its queues. Fails if the leader
+// does not respond.
 Result<bool> consumes_lites(client::Broker& leader, const std::string& group,
                             const protocol::TopicConfig& topic);
 
-// One reading for each group, without its time. It takes one request for every 200 groups or
-// topics, or several for each group if the leader runs an earlier release.
+// Returns one reading for each group, with its time unset. Sends one request for every 200 groups
+// or topics, or several for each group if the leader runs an earlier release.
 Result<std::vector<LoadReading>> read_loads(client::Connections& connections, const BrokerSet& set,
                                             std::span<const GroupTopics> groups);
 

@@ -15,26 +15,26 @@ using protocol::GroupLoad;
 constexpr std::int64_t kSecondUs = 1'000'000;
 constexpr std::int64_t kIntervalUs = 5 * kSecondUs, kWindowUs = 60 * kSecondUs;
 constexpr std::int64_t kReadingAgeMaxUs = 30 * kSecondUs;
-// With less lag than this much work, consumers may be idle, so they do not show their rate.
+// With a backlog of fewer seconds, consumers may be idle, so their rate understates their capacity.
 constexpr double kBacklogSeconds = 10;
 
 struct Growth {
   std::int64_t arrivals = 0, finished = 0;
 };
 
-// Empty if something other than sends and deliveries has changed the lag, such as a reset of
-// offsets, a purge or a new filter.
+// Returns nullopt if something other than sends and deliveries has changed the lag, such as an
+// offset reset, a purge or a new filter.
 std::optional<Growth> growth_between(const GroupLoad& before, const GroupLoad& after) {
   const std::int64_t ready = after.ready - before.ready, lag = after.lag - before.lag;
   const std::int64_t delivered = after.delivered - before.delivered;
   const std::int64_t stored = after.stored - before.stored;
   const std::int64_t repeated = after.redelivered - before.redelivered;
-  // A pop that repeats is work. What is pulled again after a rebalance only changes its buffer, and
-  // counting it would make each new replica ask for the next one.
+  // A pop redelivery is new work. Messages pulled again after a rebalance only move to another
+  // consumer's buffer; counting them would make each new replica trigger another scale-up.
   const std::int64_t rewound = after.shares_queues == true ? 0 : repeated;
   const std::int64_t arrivals = std::min(ready + delivered - rewound, stored + repeated - rewound);
   if (delivered < 0 || ready - rewound > stored || arrivals < 0) return std::nullopt;
-  // Each is an upper bound. The second also counts what the filter rejects.
+  // Both terms are upper bounds. The second also counts the messages that the filter rejects.
   const std::int64_t finished = std::min(delivered - repeated - (lag - ready), stored - lag);
   return Growth{arrivals, std::max<std::int64_t>(finished, 0)};
 }
@@ -91,7 +91,7 @@ void GroupMeter::add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& 
     consumer_seconds += static_cast<double>(interval.consumers * interval.length_us) / kSecondUs;
   }
   group.has_enough_samples = group.has_enough_samples && sum.length_us >= kWindowUs / 2;
-  // A burst in the first few seconds of samples is no lasting rate.
+  // Divide by at least half the window, so that an early burst does not count as a lasting rate.
   const double seconds = static_cast<double>(std::max(sum.length_us, kWindowUs / 2)) / kSecondUs;
   if (group.arrivals) *group.arrivals += static_cast<double>(sum.arrivals) / seconds;
   finished += static_cast<double>(sum.finished) / seconds;
@@ -118,7 +118,7 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
       missing.push_back(set.problem.empty() ? "broker set " + name + " has not responded"
                                             : set.problem);
     if (!set.latest) continue;
-    // A silent set keeps its consumers and queues, because it is expected back.
+    // An unreachable set's consumers and queues still count, because it is expected back.
     const GroupLoad& load = set.latest->load;
     group.consumers = std::max(group.consumers, load.consumers);
     queues.resize(std::max(queues.size(), load.queues.size()));
@@ -136,7 +136,7 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
   }
   group.missing = fmt::format("{}", fmt::join(missing, "; "));
   if (!is_counted && !missing.empty()) return make_error(ErrorCode::kUnavailable, group.missing);
-  // A consumer that is not a replica would otherwise raise the count at every step.
+  // Cap kept_consumers, or a consumer that is not a replica would raise the count at every step.
   const std::pair gaps(!missing.empty(), !group.arrivals || !group.has_enough_samples);
   if (std::exchange(gaps_, gaps) != gaps)
     consumers_before_gap_ = std::max(consumers_, group.consumers);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the broker sets' readings of one group into its figures. It keeps one minute of samples,
-// and has no clock of its own.
+// Aggregates the broker sets' readings of one group into GroupFigures. It keeps one minute of
+// samples; the caller supplies the time.
 #pragma once
 
 #include <cstdint>
@@ -19,17 +19,17 @@ namespace gantry::ops {
 
 struct LoadReading {
   protocol::GroupLoad load{};
-  std::optional<std::int64_t> term{};  // absent: the leader is too old to report its counters
+  std::optional<std::int64_t> term{};  // absent if the leader is too old to report its counters
   std::int64_t at_us = 0;
 };
 
 class GroupMeter {
  public:
   void note(const std::string& set, LoadReading reading);
-  // The set's figures do not count until its next reading.
+  // Marks the set as unreachable. Its figures do not count until its next reading.
   void note_silence(const std::string& set, std::string problem);
 
-  // Call it every few seconds, with all sets. Fails if none that matters has a recent reading.
+  // Call it every few seconds, with all sets. Fails if no relevant set has a recent reading.
   Result<GroupFigures> figures(std::span<const std::string> sets, std::int64_t now_us);
   bool is_blank() const { return sets_.empty(); }
   // False if the set's last reading showed none of the group's topics or messages.
@@ -43,7 +43,7 @@ class GroupMeter {
   };
   struct OnSet {
     std::optional<LoadReading> latest{};
-    std::optional<LoadReading> base{};  // begins the current interval
+    std::optional<LoadReading> base{};  // the reading at the start of the current interval
     std::string problem{};
     std::deque<Interval> intervals{};
   };
@@ -52,7 +52,7 @@ class GroupMeter {
 
   std::map<std::string, OnSet> sets_;
   std::int64_t consumers_ = 0, consumers_before_gap_ = 0;
-  std::pair<bool, bool> gaps_;  // whether a set is missing, and whether samples are
+  std::pair<bool, bool> gaps_;  // whether a set is missing; whether samples are missing
   std::optional<std::int64_t> first_us_, served_us_;
   std::optional<std::int64_t> stalled_since_us_, backlog_since_us_;
   std::optional<double> observed_rate_;

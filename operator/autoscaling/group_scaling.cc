@@ -24,8 +24,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr const char* kScaledObject = "scaledObject";  // of the status: its name
-constexpr const char* kStarted = "started";            // of the status: there are start offsets
+constexpr const char* kScaledObject = "scaledObject";  // status field: the ScaledObject's name
+constexpr const char* kStarted = "started";            // status field: start offsets are stored
 constexpr const char* kKedaRefuses = "KedaRefuses";
 constexpr const char* kKedaPaused = "KedaPaused";
 constexpr const char* kWaitingForKeda = "WaitingForKeda";
@@ -34,13 +34,13 @@ constexpr const char* kNoStartOffsets = "NoStartOffsets";
 constexpr const char* kLagUnknown = "LagUnknown";
 constexpr const char* kSetMissing = "SetMissing";
 constexpr std::int64_t kStarvedMaxUs = 60'000'000;  // KEDA polls every 30 s
-// Each change of a status starts another pass, so its figures change only once in this time.
+// Each status change triggers another pass, so the figures are updated only once per period.
 constexpr std::int64_t kFiguresPeriodUs = 30'000'000;
 constexpr const char* kObservedRate = "observedRatePerReplica";
 constexpr std::array kFigures{"lag", "arrivalsPerSecond", "wantedReplicas", "limitedBy",
                               kObservedRate};
 
-// Whole numbers from 100 on, and otherwise three significant digits.
+// Rounds to a whole number from 100 on, and otherwise to three significant digits.
 Json rounded(double rate) {
   const double value = std::stod(fmt::format("{:.3g}", rate));
   return rate >= 100 || value == std::floor(value) ? Json(std::llround(rate)) : Json(value);
@@ -76,7 +76,7 @@ Json status_condition(const Json& object, std::string_view type) {
   return {};
 }
 
-// By an object of that name that somebody else has made.
+// Whether an object with the resource's name exists and does not belong to the resource.
 bool is_taken(kube::Objects& objects, const CustomResource& resource, const std::stop_token& stop) {
   const auto there = objects.get(resource.name, stop);
   return there && !belongs_to(parse_json(there->json), resource.uid);
@@ -150,7 +150,7 @@ ManagedKind::Besides GroupScaling::look_after(const CustomResource& resource,
     scales.reason = kSetMissing;
     scales.message += ", but removes none for now: " + entry->figures.missing;
   }
-  // KEDA's objects are not watched, so states that it may leave by itself are polled.
+  // KEDA's objects are not watched, so these transient states are polled.
   constexpr std::array<std::string_view, 5> kPassing{kKedaRefuses, kWaitingForKeda,
                                                      kAutoscalerFails, kLagUnknown, kSetMissing};
   besides.settled = entry && stored && std::ranges::count(kPassing, scales.reason) == 0;
@@ -168,7 +168,7 @@ Json GroupScaling::figures_for_status(const CustomResource& resource,
   const bool is_current = is_known && !refreshed_.insert(resource.uid).second;
   Json figures = Json::object();
   for (const char* field : kFigures) {
-    // The observed rate may be from before the operator's start.
+    // Keep the observed rate, which may have been measured before this operator started.
     if (resource.status.contains(field) && (is_current || std::string_view(field) == kObservedRate))
       figures[field] = resource.status[field];
   }
@@ -182,14 +182,14 @@ Json GroupScaling::figures_for_status(const CustomResource& resource,
   return figures;
 }
 
-// Queues that come later begin with their first message, whatever `startFrom` says.
+// Queues that are added later start at their first message, regardless of `startFrom`.
 Result<void> GroupScaling::store_starts(const std::string& group, const ScalingSpec& scaling,
                                         const std::vector<BrokerSet>& sets, bool first) {
   std::set<std::string> missing(scaling.topics.begin(), scaling.topics.end());
   for (const BrokerSet& set : sets) {
     if (set.leader.empty()) {
       if (first) return make_error(ErrorCode::kUnavailable, set.problem);
-      missing.clear();  // it may have them
+      missing.clear();  // this set may have the missing topics
       continue;
     }
     client::Broker leader(connections_, set.leader);
@@ -207,7 +207,7 @@ Result<void> GroupScaling::store_starts(const std::string& group, const ScalingS
       const bool is_retired = placement_of(*config) == protocol::Placement::kRetired;
       std::int32_t& known = started_[{group, set.name, topic}];
       if (known > 0) {
-        // A topic that was deleted and made again has lost them.
+        // A topic that was deleted and recreated has lost its start offsets.
         const auto still = leader.consumer_offset(group, {topic, set.name, 0});
         if (still && !*still) known = 0;
       }
@@ -234,7 +234,7 @@ kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resour
                                                     const std::stop_token& stop) {
   std::string config_map;
   if (scaling_key(resource) != resource.name) {
-    // Otherwise KEDA reads a Secret of the scaler's name, which the user may have copied there.
+    // As a fallback, KEDA reads the scaler's CA Secret, which the user may have copied there.
     const auto use_secret = [&](const std::string& why) {
       static RateLimit limit(600'000);
       Logger("operator")
@@ -251,7 +251,7 @@ kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resour
       if (made || made.error().is_status(409)) {
         config_map = text_at(wanted, "/metadata/name");
       } else if (made.error().is_status(403)) {
-        use_secret(made.error().describe());  // a Role of an earlier release
+        use_secret(made.error().describe());  // the Role is from an earlier release
       } else {
         return made;
       }
@@ -327,7 +327,7 @@ std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled, bool ha
       return blocked(kAutoscalerFails, text_at(condition, "/message"));
     }
   }
-  // If KEDA stops at zero replicas, all its conditions stay as they were.
+  // If KEDA stops working at zero replicas, none of its conditions changes.
   const std::string uid = text_at(scaled, "/metadata/uid");
   if (text_at(status_condition(state, "ScalingActive"), "/reason") != "ScalingDisabled" ||
       !has_lag) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets KEDA scale the consumers of a group with its load: the ScaledObject, the status, and offsets
-// from which a group begins that has never consumed, so that the message that starts its first
-// consumer is not behind it.
+// Lets KEDA scale a group's consumers with its load. Maintains the ScaledObject and the status.
+// Also stores start offsets for a group that has never consumed, so that its first consumer does
+// not skip the message that triggered the scale-up.
 #pragma once
 
 #include <map>
@@ -26,7 +26,7 @@ namespace gantry::ops {
 
 class GroupScaling {
  public:
-  // Same thread as `client`, which outlives it as `connections` and `lags` do.
+  // Use only on the thread of `client`. `client`, `connections` and `lags` must outlive this.
   GroupScaling(kube::ApiClient& client, client::Connections& connections, ScalerAccess scaler,
                const LagCache& lags, const Clock& clock = system_clock());
 
@@ -34,7 +34,7 @@ class GroupScaling {
                                   const std::vector<BrokerSet>& sets, const std::stop_token& stop);
 
  private:
-  // Errors: not everywhere yet.
+  // Stores the group's start offsets. Fails if some could not be stored yet.
   Result<void> store_starts(const std::string& group, const ScalingSpec& scaling,
                             const std::vector<BrokerSet>& sets, bool first);
   Result<void> store_start(client::Broker& leader, const std::string& group,
@@ -45,7 +45,7 @@ class GroupScaling {
                                         const std::stop_token& stop);
   Condition ask_keda(const CustomResource& resource, const ScalingSpec& scaling, bool has_lag,
                      const std::stop_token& stop);
-  // Empty if KEDA and its HorizontalPodAutoscaler report that they scale.
+  // Returns nullopt if KEDA and its HorizontalPodAutoscaler report that scaling works.
   std::optional<Condition> find_obstacle(const nlohmann::json& scaled, bool has_lag,
                                          const std::stop_token& stop);
 
@@ -54,12 +54,12 @@ class GroupScaling {
   const ScalerAccess scaler_;
   const LagCache& lags_;
   const Clock& clock_;
-  // The resources whose status has got new figures in the current period, by uid.
+  // The uids of the resources whose status figures were updated in the current period.
   std::set<std::string> refreshed_;
   std::int64_t period_end_us_ = 0;
   // By the uid of a ScaledObject: since when its group has had lag and no replicas.
   std::map<std::string, std::int64_t> starved_since_us_;
-  // Queues that have a start already, by group, broker set and topic.
+  // The number of queues that already have a start offset, by group, broker set and topic.
   std::map<std::tuple<std::string, std::string, std::string>, std::int32_t> started_;
 };
 

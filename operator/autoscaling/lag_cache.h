@@ -20,7 +20,7 @@
 namespace gantry::ops {
 
 struct LagEntry {
-  std::string group{};  // its name at the brokers
+  std::string group{};  // the group's name on the brokers
   GroupFigures figures{};
   WantedReplicas wanted{};
   std::int64_t lag_per_replica = 1;

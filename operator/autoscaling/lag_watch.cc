@@ -18,11 +18,11 @@ namespace gantry::ops {
 namespace {
 
 constexpr std::int64_t kIdleIntervalUs = 500'000, kBusyIntervalUs = 2'000'000;
-constexpr std::int64_t kSkipUs = 5'000'000;  // after a set has failed, unless its leader changes
+constexpr std::int64_t kSkipUs = 5'000'000;  // pause after a failure, unless the leader changes
 constexpr std::int64_t kFindIntervalUs = 10'000'000;
 constexpr std::size_t kWorkersMax = 8;
 
-// A name with a separator would spoil the request for all other groups too.
+// A name that contains a separator would break the request for all other groups too.
 bool can_be_requested(const GroupTopics& names) {
   const auto is_plain = [](const std::string& name) {
     return !name.empty() && std::ranges::all_of(name, [](char c) { return c > ' ' && c != ';'; });
@@ -103,7 +103,7 @@ void LagWatch::find_brokers(Lock& lock) {
                                 : make_error(ErrorCode::kUnavailable, site.why_idle());
   lock.lock();
   if (!found) find_again_us_ = now_us + kBusyIntervalUs;
-  // Without NameServers, the known leaders still serve. At a standby, KEDA must change nothing.
+  // Keep the known leaders if no NameServer responds. At a standby, KEDA must change nothing.
   if (!found && site.is_active() && !sets_.empty()) return;
   problem_ = found ? std::string() : found.error().message;
   const auto before = std::exchange(sets_, {});
@@ -157,7 +157,7 @@ void LagWatch::read(Set& set, Lock& lock) {
   const std::int64_t now_us = system_clock().steady_us();
   lock.lock();
   if (!readings) {
-    find_again_us_ = 0;  // another member may lead by now
+    find_again_us_ = 0;  // the leader may have changed
     set.due_us = set.found.leader == found.leader ? now_us + kSkipUs : 0;
     set.all_due_us = 0;
     const std::string& cause = readings.error().message;
@@ -166,7 +166,7 @@ void LagWatch::read(Set& set, Lock& lock) {
     for (const auto& [key, group] : groups_) group->meter.note_silence(found.name, problem);
     return;
   }
-  // A leader that is slow to respond spends at most half of its time on this.
+  // Back off, so that a slow leader spends at most half of its time on these requests.
   set.due_us = now_us + std::max(kIdleIntervalUs, now_us - began_us);
   if (reads_all) set.all_due_us = now_us + kBusyIntervalUs;
   for (std::size_t i = 0; i < groups.size(); ++i) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the LagCache up to date. One thread follows the resources and the broker sets, and up to
-// eight others ask the sets, so that a silent set delays no other. Idle groups are read twice a
-// second, because their first message is to start a consumer, and the others every two seconds.
+// Keeps the LagCache up to date. One thread tracks the resources and the broker sets. Up to eight
+// workers query the sets, so that an unreachable set delays no other. Idle groups are read twice a
+// second, because their first message must start a consumer, and others every two seconds.
 #pragma once
 
 #include <condition_variable>
@@ -43,7 +43,7 @@ class LagWatch {
     std::string key;
     GroupTopics names;
     ScalingSpec spec{};
-    std::string version{};  // of the resource
+    std::string version{};  // the resource's version
     GroupMeter meter{};
     bool is_active = false;
     bool is_gone = false;  // a worker may still hold it
@@ -69,10 +69,10 @@ class LagWatch {
   const config::OperatorConfig config_;
   const std::function<kube::CopyView()> resources_;
   LagCache& cache_;
-  client::Connections connections_;  // of the first thread
+  client::Connections connections_;  // used by the tracking thread
   client::NameServer names_;
 
-  std::mutex mutex_;                   // for all that follows
+  std::mutex mutex_;                   // guards the members below
   std::condition_variable_any timer_;  // only a stop request ends a wait early
   std::map<std::string, std::shared_ptr<Group>, std::less<>> groups_;
   std::map<std::string, std::shared_ptr<Set>> sets_;

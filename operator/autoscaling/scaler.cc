@@ -40,8 +40,8 @@ std::string metadata_of(const ScaledObjectRef& ref, const char* name) {
   return found == ref.scalermetadata().end() ? std::string() : found->second;
 }
 
-// KEDA reads the target only when the ScaledObject changes. So the target in the ScaledObject that
-// KEDA has seen decides, even if the resource has another by now.
+// KEDA reads the target only when the ScaledObject changes. So use the target from the ScaledObject
+// that KEDA has seen, even if the resource's target has changed since.
 std::int64_t target_of(const ScaledObjectRef& ref, const LagEntry& entry) {
   const auto target = leading_number<std::int64_t>(metadata_of(ref, kTargetMetadata));
   return target > 0 ? target : entry.lag_per_replica;
@@ -74,7 +74,7 @@ class Scaler::Service final : public ScalerService {
   Status GetMetricSpec(ServerContext* /*context*/, const ScaledObjectRef* ref,
                        GetMetricSpecResponse* response) override {
     const std::string group = group_of(*ref);
-    const auto entry = cache_.find(group);  // also while its lag is not known
+    const auto entry = cache_.find(group);  // succeeds even if the lag is unknown
     if (!entry)
       return {StatusCode::NOT_FOUND, "no GantryConsumerGroup " + group + " with spec.scaling"};
     auto* spec = response->add_metricspecs();

@@ -15,11 +15,11 @@ class Scaler {
  public:
   // `cache` outlives the scaler.
   explicit Scaler(LagCache& cache);
-  ~Scaler();  // stops
+  ~Scaler();  // calls stop()
   Scaler(const Scaler&) = delete;
   Scaler& operator=(const Scaler&) = delete;
 
-  // The port in use; 0 takes any free one. `tls`: see scaler_tls.h.
+  // Returns the bound port. A `port` of 0 selects any free one. For `tls`, see scaler_tls.h.
   Result<int> start(const std::string& address, int port, const std::string& tls);
   void stop();  // idempotent
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr unsigned kRenewalSeconds = 10;
 
-// gRPC would only tell whoever connects.
+// gRPC would report an invalid key pair only to connecting clients.
 Result<void> check_pair(const std::string& certificate, const std::string& key) {
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_server_method()),
                                                                   &SSL_CTX_free);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the scaler's port is secured.
+// TLS for the scaler's port.
 #pragma once
 
 #include <grpcpp/security/server_credentials.h>
@@ -11,8 +11,8 @@
 
 namespace gantry::ops {
 
-// From tls.crt and tls.key in a directory, such as that of a mounted Secret; renewed ones are taken
-// without a restart. No directory: not at all. Errors: the two are missing or do not fit.
+// Loads tls.crt and tls.key from `directory`, such as a mounted Secret, and reloads them when they
+// are renewed. An empty `directory` disables TLS. Fails if the files are missing or do not match.
 Result<std::shared_ptr<grpc::ServerCredentials>> scaler_credentials(const std::string& directory);
 
 }  // namespace gantry::ops

@@ -71,8 +71,8 @@ Json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
                 {{"scalerAddress", scaler.address},
                  {kGroupMetadata, scaling_key(resource)},
                  {kTargetMetadata, std::to_string(scaling.lag_per_replica)}}}};
-  // This is the default. But without any behavior, a group that wakes up returns to the highest
-  // count of the last five minutes.
+  // This is the default. But if `behavior` is omitted, a group that becomes active returns to its
+  // highest replica count of the last five minutes.
   const Json behavior{{"scaleUp", {{"stabilizationWindowSeconds", 0}}}};
   if (scaler.encrypted) trigger["metadata"]["enableTLS"] = "true";
   if (!scaler.ca_secret.empty()) trigger["authenticationRef"] = {{"name", resource.name}};

@@ -14,13 +14,13 @@
 namespace gantry::ops {
 
 inline constexpr const char* kScaledObjectGroup = "keda.sh/v1alpha1";
-// Of the trigger's metadata: the GantryConsumerGroup that it is about, and its target per replica.
+// Keys of the trigger's metadata: the GantryConsumerGroup, and its target per replica.
 inline constexpr const char* kGroupMetadata = "consumerGroup";
 inline constexpr const char* kTargetMetadata = "lagPerReplica";
 
 struct ScalingSpec {
   std::vector<std::string> topics{};
-  bool from_latest = false;  // where a group begins that has never consumed
+  bool from_latest = false;  // the start position of a group that has never consumed
   std::string target_api_version = "apps/v1";
   std::string target_kind = "Deployment";
   std::string target{};
@@ -29,10 +29,10 @@ struct ScalingSpec {
   std::int64_t wait_max_s = 60;
   std::int64_t replicas_min = 0;
   std::int64_t replicas_max = 1;
-  std::int64_t idle_s = 300;  // without lag or deliveries, before the last consumer goes
+  std::int64_t idle_s = 300;  // time without lag or deliveries before scaling to zero
 };
 
-// Of a spec; nothing: the group does not scale.
+// Parses spec.scaling. Returns nullopt if the group is not autoscaled.
 std::optional<ScalingSpec> scaling_of(const nlohmann::json& spec);
 
 // The resource's name, with its namespace if that is not the cluster's.
@@ -42,11 +42,11 @@ std::string scaling_key(const CustomResource& resource);
 struct ScalerAccess {
   std::string address{};  // host:port
   bool encrypted = false;
-  std::string ca_secret{};  // with the ca.crt to check its certificate with; may be empty
+  std::string ca_secret{};  // holds the ca.crt that verifies the scaler; may be empty
   std::string ca_file{};    // where that Secret's ca.crt is mounted
 };
 
-// Both have the resource's name, and end with it.
+// Both objects have the resource's name, and are deleted with it.
 nlohmann::json scaled_object(const CustomResource& resource, const ScalingSpec& scaling,
                              const ScalerAccess& scaler);
 // With `ca_config_map`, KEDA reads the CA from there instead of the Secret.

@@ -20,7 +20,7 @@ double demand_by_rate(const ScalingSpec& spec, double rate, double arrivals,
   const double needed = std::min(std::ceil(work / rate), kDemandMax);
   const double queues = real(group.queues);
   if (group.shares_queues || group.lite_topics || needed < 1 || needed >= queues) return needed;
-  // Each consumer has whole queues, and the one with the most sets the pace.
+  // Queues are assigned whole, so the consumer with the most queues is the bottleneck.
   return std::ceil(queues / std::floor(queues / needed));
 }
 
@@ -38,7 +38,7 @@ WantedReplicas wanted_replicas(const ScalingSpec& spec, const GroupFigures& grou
                     ? demand_by_rate(spec, *spec.rate_per_replica, *group.arrivals, group)
                     : real(group.lag) / real(spec.lag_per_replica)};
   const auto limit = [&](ReplicaLimit reason, std::int64_t most) {
-    // Retries can be waiting although no topic has a queue any more.
+    // Retries can be pending even if no topic has a queue left.
     const double cap = real(std::max<std::int64_t>(most, 1));
     if (wanted.demand > cap) wanted = {.demand = cap, .limited_by = reason};
   };

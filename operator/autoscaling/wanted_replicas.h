@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How many consumers a group needs (docs/guide/autoscaling.md). Pure.
+// Computes how many consumers a group needs (docs/guide/autoscaling.md). Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ struct GroupFigures {
   bool is_throttled = false;
   bool broadcasts = false;
   bool was_just_served = false;     // it got a message in the last few seconds
-  bool has_enough_samples = false;  // `arrivals` rests on enough samples
+  bool has_enough_samples = false;  // `arrivals` is based on enough samples
   std::int64_t stalled_s = 0;       // how long it has had lag and consumers, and finished nothing
   std::optional<double> observed_rate{};  // per consumer and second, during the last backlog
   std::string missing{};                  // why some of its broker sets do not count
@@ -39,9 +39,9 @@ enum class ReplicaLimit : std::uint8_t {
 const char* to_string(ReplicaLimit limit);  // empty for kNone
 
 struct WantedReplicas {
-  // What KEDA is told. It applies minReplicas and maxReplicas, and rounds up.
+  // The value reported to KEDA, which applies minReplicas and maxReplicas, and rounds up.
   double demand = 0;
-  std::int64_t replicas = 0;  // the result of that
+  std::int64_t replicas = 0;  // the replica count that results from `demand`
   ReplicaLimit limited_by = ReplicaLimit::kNone;
   bool is_active = false;  // the group must not be scaled to zero
 };

@@ -38,7 +38,7 @@ Condition backup_failing(const std::string& problem) {
   return {"BackupFailing", Truth::kYes, "BackupFailed", numbered(Cause::kUnavailable, problem)};
 }
 
-// It would keep later backups from starting, also after the values have been corrected.
+// Such a Job would block later backups, even after the chart values have been corrected.
 bool is_stuck_and_outdated(const Json& job, const Json& cron_job) {
   constexpr std::int64_t kStartMs = 60'000;
   return kube::job_state(job) == kube::JobState::kRunning && number_at(job, "/status/ready") == 0 &&
@@ -61,7 +61,7 @@ bool may_have_skipped(const Json& job, const SiteView& site) {
                                        kube::kube_time(site.changed_ms() + kTakeoverMs));
 }
 
-// Only the time as the primary counts.
+// Counts only the time during which this site has been the primary.
 std::int64_t backup_age_ms(std::int64_t since_ms, const SiteView& site) {
   if (site.has_other_primary() || site.role == SiteRole::kDrill) return 0;
   return system_clock().wall_ms() - std::max(since_ms, site.changed_ms());
@@ -133,7 +133,7 @@ BackupSummary BackupReconciler::pass(const kube::CopyView& resources, const Clus
   }
   expire(backups);
 
-  // From the Jobs, which exist also without the CustomResourceDefinition.
+  // Read it from the Jobs, which exist even if the CRD is not installed.
   for (const auto& [name, job] : jobs) {
     const std::string time = text_at(job, "/status/completionTime");
     if (time > text_at(summary.last, "/time")) summary.last = {{"name", name}, {"time", time}};
@@ -200,7 +200,7 @@ void BackupReconciler::list_scheduled(const Jobs& jobs, std::vector<Backup>& bac
                       {"spec", {{"cluster", config_.cluster_resource}}}};
     const auto created = backups_.create(wanted.dump(), stop);
     if (!created) {
-      // 409: the copy of the resources is behind. 404: the CRD is missing, which the copy logs.
+      // 409 means that the ObjectCopy is stale. 404 means that the CRD is missing; it logs that.
       const kube::ApiError& error = created.error();
       if (!error.is_status(kube::kHttpConflict) && !error.is_status(kube::kHttpNotFound))
         kLog.warn("cannot create a GantryBackup for Job {}: {}", name, error.describe());
@@ -258,7 +258,7 @@ void BackupReconciler::start(Backup& backup, const Json& cron_job, Jobs& jobs,
   follow(backup, jobs, stop);
 }
 
-// The Jobs delete the data; this only says so.
+// Only updates the status. The Jobs delete the data.
 void BackupReconciler::expire(std::vector<Backup>& backups) const {
   std::vector<Backup*> completed;
   for (Backup& backup : backups) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GantryBackup resources. The chart's CronJob defines what a backup is and runs the schedule, so
-// backups do not depend on the operator. This starts a Job for each resource that people create,
+// Reconciles GantryBackup resources. The chart's CronJob defines a backup and runs the schedule, so
+// backups do not depend on the operator. This starts a Job for each resource that a user creates,
 // creates a resource for each scheduled Job, and reports the Jobs' results.
 #pragma once
 
@@ -22,19 +22,19 @@ namespace gantry::ops {
 const kube::ObjectKind& backup_kind();
 
 struct BackupSummary {
-  nlohmann::json last;  // status.lastBackup; null: there is none
-  // Since the last success, or else since backups were configured. Empty: they are not.
+  nlohmann::json last;  // status.lastBackup; null if there is none
+  // Time since the last success, or else since backups were configured. Empty if they are not.
   std::optional<std::int64_t> age_ms{};
   std::optional<Condition> condition{};  // BackupFailing
 };
 
 class BackupReconciler {
  public:
-  // Everything given outlives it; same thread as `client`.
+  // All arguments must outlive the reconciler. Use it only on the thread of `client`.
   BackupReconciler(const config::OperatorConfig& config, kube::ApiClient& client,
                    kube::Events& events, const std::string& name_space);
 
-  // `last`: status.lastBackup as of the previous pass.
+  // `last` is status.lastBackup as of the previous pass.
   BackupSummary pass(const kube::CopyView& resources, const ClusterView& cluster,
                      const nlohmann::json& last, const std::stop_token& stop);
 

@@ -15,7 +15,7 @@
 namespace gantry::ops {
 namespace {
 
-// As the servers read the mounted file. Empty if it has no text.
+// Returns the first non-blank line, as the servers do for the mounted file, or an empty string.
 std::string first_line_of(const std::string& value) {
   for (const std::string& line : split_lines(decode_text(value).value_or(""))) {
     if (line.find_first_not_of(" \t") != std::string::npos) return line;
@@ -50,12 +50,12 @@ PasswordOutcome apply_password(kube::ApiClient& api, const AdministratorSecret& 
   for (const BrokerSet& set : sets) {
     if (set.leader.empty()) continue;
     client::Broker leader(connections, set.leader);
-    // A set that lacks the user accepts it from a file, but could neither list nor disable it.
+    // A set that lacks the user authenticates it from a file, but cannot list or disable it.
     const auto user = leader.user(name);
     const bool is_new = !user && lacks_user(leader, name);
     if (!is_new &&
         (!user || user->type != "Super" || user->password.value_or(password) == password))
-      continue;  // Ready reports a set that is down
+      continue;  // the Ready condition reports a set that is down
     const Result<void> updated =
         !acts    ? make_error(ErrorCode::kBusy, "the cluster is paused or in a dry run")
         : is_new ? leader.create_user({name, password, "Super", std::nullopt})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives the administrator the password in the release's Secret. Brokers take it from there only
-// when they create the user. Blocks.
+// Sets the administrator's password to the one in the release's Secret. Brokers read that Secret
+// only when they create the user. Blocking.
 #pragma once
 
 #include <string>
@@ -18,17 +18,17 @@ struct AdministratorSecret {
 };
 
 struct PasswordOutcome {
-  std::vector<std::string> changed{};  // the sets that have just been given the password
+  std::vector<std::string> changed{};  // the sets on which the password was just changed
   std::string problem{};               // why the Secret's password may not work
 };
 
-// Only compares unless `acts`. A user that is no super user is left alone, and one that is disabled
-// stays so.
+// If `acts` is false, only compares. A user that is not a super user is left unchanged, and a
+// disabled user stays disabled.
 PasswordOutcome apply_password(kube::ApiClient& api, const AdministratorSecret& secret,
                                client::Connections& connections, const std::vector<BrokerSet>& sets,
                                bool acts);
 
-// Makes the condition Degraded say so.
+// Reports `problem` in the Degraded condition.
 void add_password_problem(std::vector<Condition>& conditions, const std::string& problem);
 
 }  // namespace gantry::ops

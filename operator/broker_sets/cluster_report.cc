@@ -33,14 +33,14 @@ std::string text_of(const Table& info, std::string_view key) {
   return found == info.end() ? std::string() : found->second;
 }
 
-// Rates over ten seconds, a minute and ten minutes stand in one text.
+// The value lists the rates over ten seconds, one minute and ten minutes. Returns the second.
 double per_second(const Table& info, std::string_view key) {
   const std::string text = text_of(info, key);
   const std::size_t blank = text.find(' ');
   return blank == std::string::npos ? 0 : std::strtod(text.c_str() + blank, nullptr);
 }
 
-// Null: the broker does not say.
+// Fetches a JSON page from a broker. Returns null on failure.
 Json page(const std::string& http_address, std::string path) {
   const auto answer =
       http::send({.host_port = http_address, .path = std::move(path), .timeout = kAnswerMax});
@@ -52,7 +52,7 @@ void add_problem(std::string& list, const std::string& item) {
   list += (list.empty() ? "" : "; ") + item;
 }
 
-// `good`: it is true when there are no problems.
+// `good` is the condition's value when there are no problems.
 Condition condition(std::string type, const std::string& problems, bool good, std::string reason,
                     Cause cause, const std::string& otherwise) {
   return {.type = std::move(type),
@@ -127,7 +127,7 @@ SetReport ask(const BrokerSet& set, client::Connections& connections) {
   report.out_per_second = per_second(*info, "getTransferredTps");
   report.disk_used = std::strtod(text_of(*info, "commitLogDiskRatio").c_str(), nullptr);
   const std::string http_address = text_of(*info, "gantryHttpAddress");
-  if (http_address.empty()) return report;  // another broker than Gantry's
+  if (http_address.empty()) return report;  // not a Gantry broker
   const Json node = page(http_address, "/v1/node");
   report.version = text_at(node, "/version");
   if (flag_at(node, "/log/diskFull") == true) {
@@ -221,7 +221,7 @@ Json summary_of(const std::vector<SetReport>& sets) {
   std::size_t serving = 0;
   std::ptrdiff_t following = 0, all = 0;
   double in = 0, out = 0, disk = 0;
-  std::optional<std::int64_t> lag = 0;  // of all, or it would be too low
+  std::optional<std::int64_t> lag = 0;  // unset unless all sets report theirs
   std::string version;
   for (const SetReport& report : sets) {
     Json entry{{"name", report.set.name}};
@@ -242,7 +242,7 @@ Json summary_of(const std::vector<SetReport>& sets) {
     out += report.out_per_second;
     disk = std::max(disk, report.disk_used);
     lag = lag && report.lag ? std::optional(*lag + *report.lag) : std::nullopt;
-    // While brokers are upgraded, the oldest counts.
+    // During an upgrade, report the oldest version.
     if (!report.version.empty() && (version.empty() || report.version < version)) {
       version = report.version;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a GantryCluster shows of its broker sets: `kubectl get gantry`.
+// The broker sets' part of a GantryCluster's status, as `kubectl get gantry` shows it.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +16,16 @@
 
 namespace gantry::ops {
 
-// One broker set, as far as its leader has answered.
+// The state of one broker set, as far as its leader has reported it.
 struct SetReport {
   BrokerSet set{};
   std::string version{};
   double in_per_second = 0;  // messages, over the last minute
   double out_per_second = 0;
-  double disk_used = 0;               // of the volume with the log, from 0 to 1
+  double disk_used = 0;               // fraction of the log's volume, from 0 to 1
   std::optional<std::int64_t> lag{};  // messages that groups have not consumed
   std::optional<membership_client::SetState> members{};
-  std::optional<bool> serves_anonymous{};  // any member does; empty: not known for all
+  std::optional<bool> serves_anonymous{};  // true if any member does; empty if unknown
   std::optional<Colocation> colocation{};
   std::optional<std::int64_t> feature_level{}, supported_level{};
   std::string refuses_because{};  // why the leader rejects all sends; empty if it does not
@@ -40,7 +40,7 @@ void add_standby_levels(const std::string& address, client::Connections& connect
 // Ready, Degraded, QuorumAtRisk, Progressing and AnonymousAccess.
 std::vector<Condition> conditions_of(const std::vector<SetReport>& sets);
 
-// What stands beside them in the status.
+// Returns the status fields other than the conditions.
 nlohmann::json summary_of(const std::vector<SetReport>& sets);
 
 }  // namespace gantry::ops

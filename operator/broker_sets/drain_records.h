@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells a standby's operator which broker sets the primary has drained. A set that is merely down
 // is missing from the primary's NameServers too, and then its copy is needed most. Each record is a
-// system group on the first broker set, so it reaches the standby with the log. One thread.
+// system group on the first broker set, so it reaches the standby with the log. Not thread-safe.
 #pragma once
 
 #include <string>
@@ -19,11 +19,11 @@ class DrainRecords {
   DrainRecords(client::Connections& connections, std::vector<std::string> staying)
       : connections_(connections), staying_(std::move(staying)) {}
 
-  // At the primary, before the set is deleted. Does nothing in a cluster without sites.
+  // Call at the primary, before the set is deleted. Does nothing in a cluster without sites.
   Result<void> record(const SiteView& site, const std::string& set);
   // At the primary, deletes the records of sets that were added again. Call it regularly.
   void forget_returned(const SiteView& site);
-  // At a standby: why it must keep the set, or an empty string.
+  // Returns the reason why a standby must keep the set, or an empty string.
   std::string why_kept(const SiteView& site, const std::string& set);
 
  private:

@@ -19,8 +19,8 @@ namespace {
 
 constexpr Logger kLog("operator");
 
-// The values of brokerPermission. Bit 1 has no effect on a broker. It tells a member that was
-// closed for its set's removal, also by the chart, from one that its owner has closed.
+// The values of brokerPermission. kPermInherit has no effect on a broker. It distinguishes a member
+// closed for its set's removal, by the operator or the chart, from one closed by an administrator.
 constexpr int kOpen = protocol::kPermRead | protocol::kPermWrite;
 constexpr int kClosedForRemoval = protocol::kPermRead | protocol::kPermInherit;
 // A closed set still accepts the sends of producers that have not refreshed their routes.
@@ -35,7 +35,7 @@ Result<std::string> set_permission(client::Broker member, int permission) {
   return member.update_configuration(fmt::format("brokerPermission={}", permission));
 }
 
-// A standby's routes lead to the primary's members, which belong to the primary's operator.
+// Returns this site's members. A standby's routes lead to those of the primary and its operator.
 BrokerSet own_copy(const SiteView& site, const std::string& name) {
   BrokerSet copy{.name = name};
   const auto set = std::ranges::find(site.sets, name, &client::SiteSet::name);
@@ -91,7 +91,7 @@ Condition LeavingSets::look_after(bool act, const std::stop_token& stop, const S
     reopen_returned(site);
   }
   std::string waiting;
-  // The one with the highest number goes first: the chart counts up to the first that is missing.
+  // Remove the highest-numbered set first, because the chart counts up to the first missing one.
   for (const Leaving& set : std::views::reverse(sets_)) {
     const auto there = stateful_sets_.get(set.stateful_set, stop);
     if (!there && there.error().is_status(404)) {
@@ -150,7 +150,7 @@ void LeavingSets::reopen_returned(const SiteView& site) {
 }
 
 std::string LeavingSets::close(const BrokerSet& set, bool act) {
-  // Any member may lead next.
+  // Close all members, because any of them may become the leader.
   for (const std::string& address : set.members) {
     const auto permission = permission_of({connections_, address});
     if (!permission) return permission.error().message;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Broker sets beyond `broker.sets` of the chart. The chart keeps them. This closes each for writing
-// once its topics have other sets, and deletes its StatefulSet once its messages are consumed.
-// Volumes stay, unless the StatefulSet says otherwise. A standby deletes a set only after its
-// primary has.
+// Removes the broker sets beyond the chart's `broker.sets`, which the chart keeps. Closes each for
+// writing once its topics have other sets, and deletes its StatefulSet once its messages are
+// consumed. Volumes stay, unless the StatefulSet says otherwise. A standby deletes a set only after
+// its primary has.
 #pragma once
 
 #include <map>
@@ -24,21 +24,22 @@
 
 namespace gantry::ops {
 
-// brokerName of each.
+// Returns the brokerName of each set that is being removed.
 std::vector<std::string> leaving_names(const config::OperatorConfig& config);
 
 class LeavingSets {
  public:
-  // Everything given outlives it; same thread as `client`.
+  // All arguments must outlive this. Use it only on the thread of `client`.
   LeavingSets(const config::OperatorConfig& config, kube::ApiClient& client,
               const std::string& name_space, client::Connections& connections,
               client::NameServer& names, const Clock& clock);
 
-  // By set, a topic that needs it open until a replacement is. No set is closed before this call.
+  // Maps each set to a topic that needs it until a replacement opens. No set closes before this
+  // call.
   void keep_open(std::map<std::string, std::string> topics) { needed_by_ = std::move(topics); }
-  // ScaleInBlocked: whom messages hold back. Without `act` it only says what it would do.
+  // Takes the next steps and returns ScaleInBlocked. If `act` is false, only reports them.
   Condition look_after(bool act, const std::stop_token& stop, const SiteView& site = {});
-  // Those whose StatefulSets are gone.
+  // The sets whose StatefulSets have been deleted.
   const std::set<std::string>& drained() const { return drained_; }
 
  private:

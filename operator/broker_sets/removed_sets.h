@@ -16,11 +16,11 @@ namespace gantry::ops {
 struct RemovedSets {
   // For status.undrainedSets: every set that may hold messages, with its last known consumer lag.
   nlohmann::json undrained = nlohmann::json::object();
-  std::vector<std::string> names{};  // those of them that the release no longer has
+  std::vector<std::string> names{};  // those sets that are missing from the release
   Condition condition{};             // SetRemovedUndrained
 };
 
-// `before` is the previous status, and `sets` is status.brokerSets as of now.
+// `before` is the previous status, and `sets` is the current status.brokerSets.
 RemovedSets find_removed_sets(const config::OperatorConfig& config, const nlohmann::json& before,
                               const nlohmann::json& sets, const std::set<std::string>& drained);
 

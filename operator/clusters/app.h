@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The cluster operator: a ClusterManager with its HTTP (health, metrics).
+// The cluster operator: a ClusterManager and an HTTP server for health and metrics.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@ namespace gantry::ops {
 
 class ClusterOperatorApp {
  public:
-  static constexpr int kThreads = 14;  // and one for each cluster, and four for each namespace
+  static constexpr int kThreads = 14;  // plus one per cluster and four per namespace
 
   explicit ClusterOperatorApp(config::ClusterOperatorConfig config,
                               kube::Environment environment = kube::process_environment());
-  ~ClusterOperatorApp();  // stops
+  ~ClusterOperatorApp();  // calls stop()
   ClusterOperatorApp(const ClusterOperatorApp&) = delete;
   ClusterOperatorApp& operator=(const ClusterOperatorApp&) = delete;
 

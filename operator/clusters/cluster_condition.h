@@ -19,19 +19,19 @@ inline constexpr const char *kRefused = "Refused", *kHookBlocked = "HookBlocked"
 Condition in_progress(std::string reason, std::string message);
 Condition failure_of(const Error& error);
 bool is_failure(const Condition& condition);
-// Of a release that has the planned values.
+// Returns the progress of a release that already has the planned values.
 Condition progress_of(const Release& release, const Rollout& rollout, const ReleasePlan& plan);
 
-// What keeps a cluster from working, although its objects are as the release has them.
+// Problems that keep a cluster from working even though its objects match the release.
 struct Obstacles {
   SecretPlan secrets{};
   std::vector<std::string> load_balancers{};  // Services without an address
-  std::int64_t waited_us = 0;                 // for those
+  std::int64_t waited_us = 0;                 // how long they have lacked one
 };
 Condition with_obstacles(const Condition& progress, const Obstacles& obstacles);
 
-// `reconciled`, then Stalled and Reconciling as kstatus reads them. `stuck`: why a pod has not
-// started for a while.
+// Returns `reconciled`, followed by Stalled and Reconciling for kstatus. `stuck` says why a pod has
+// not started for a while.
 std::array<Condition, 3> with_kstatus(const Condition& reconciled, const std::string& stuck);
 
 }  // namespace gantry::ops

@@ -70,7 +70,7 @@ void ClusterManager::stop() {
   if (thread_.joinable()) thread_.join();
   workers_.clear();
   removals_.clear();
-  lease_.stop();  // only now may another operator act
+  lease_.stop();  // last, because another operator may act after this
   for (const auto* copies : {&cluster_copies_, &resource_copies_}) {
     for (const Copy& copy : *copies) copy.objects->stop();
   }
@@ -110,7 +110,7 @@ void ClusterManager::run(const std::stop_token& stop) {
 
 void ClusterManager::pass(bool resync, const std::stop_token& stop) {
   const auto all = clusters();
-  // After the copy was read, so that no deletion in it is missed.
+  // Do this after reading the copy, so that no deletion that it reflects is missed.
   const bool some_deleted = note_deletions();
   if (!all) return;
   const bool some_ended = update_workers(*all);
@@ -146,7 +146,7 @@ bool ClusterManager::update_workers(const Clusters& clusters) {
     return removal.second.done.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
   });
   for (const auto& [reference, cluster] : clusters) {
-    // A resource that is created again waits until the old release is gone.
+    // A recreated resource waits until the old release is uninstalled.
     if (!cluster.has_spec || removals_.contains(reference)) continue;
     if (auto& worker = workers_[reference]) {
       worker->update(cluster);
@@ -166,7 +166,7 @@ void ClusterManager::remove_orphans(const Clusters& clusters, const std::stop_to
     const ClusterReference& reference = binding.cluster;
     if (workers_.contains(reference) || removals_.contains(reference)) continue;
     if (clusters.contains(reference)) {
-      // Its spec was removed: the release goes back to Helm's users, and so do the status fields.
+      // The spec was removed, so give up ownership of the release and of the status fields.
       const std::string empty =
           status_patch(cluster_kind(), reference.name, nlohmann::json::object());
       if (!kube::Objects(client_, cluster_kind(), reference.name_space)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows all GantryClusters of the operator's namespaces while it holds the Lease. It keeps a
-// worker for each one with a spec, uninstalls the releases of deleted ones, and maintains what
-// spans namespaces.
+// Watches all GantryClusters in the operator's namespaces while it holds the Lease. It runs a
+// worker for each one with a spec, uninstalls the releases of deleted ones, and maintains
+// everything that spans namespaces.
 #pragma once
 
 #include <atomic>
@@ -22,18 +22,18 @@ namespace gantry::ops {
 
 class ClusterManager {
  public:
-  // `name_space`: of the Lease.
+  // `name_space` is the namespace of the Lease.
   ClusterManager(const ClusterDependencies& dependencies, const std::string& name_space);
   ~ClusterManager() { stop(); }
   ClusterManager(const ClusterManager&) = delete;
   ClusterManager& operator=(const ClusterManager&) = delete;
 
   void start();
-  void stop();  // idempotent; gives the Lease back
+  void stop();  // idempotent; releases the Lease
 
-  // Any thread.
+  // Thread-safe.
   bool leads() const { return lease_.held(); }
-  // Nothing until every namespace has been listed.
+  // Returns nullopt until every namespace has been listed.
   std::optional<Clusters> clusters() const;
 
  private:
@@ -64,9 +64,9 @@ class ClusterManager {
   kube::LeaderElector lease_;
   std::map<ClusterReference, std::unique_ptr<ClusterWorker>> workers_;
   std::map<ClusterReference, Removal> removals_;
-  std::map<ClusterReference, Deletion> deletions_;  // that this operator has seen
+  std::map<ClusterReference, Deletion> deletions_;  // those seen by this operator
   std::optional<Grants> granted_;
-  std::string served_summary_;  // of the clusters, at the last serve_namespaces()
+  std::string served_summary_;  // the clusters' summary at the last serve_namespaces()
   std::jthread thread_;
 };
 

@@ -37,7 +37,7 @@ constexpr std::int64_t kHookCheckUs = 1'000'000, kBlockedRetryUs = 300'000'000;
 constexpr std::int64_t kBlockedAfterUs = 5'000'000, kStalledAfterUs = 15'000'000;
 constexpr int kBindingTries = 10;
 constexpr milliseconds kBindingPause{100};
-// A Helm run that takes longer waits for a hook that does not start.
+// A Helm run that takes longer than this is assumed to wait for a hook that cannot start.
 constexpr std::int64_t kInterruptAfterUs = 30'000'000;
 
 // The release's own operator deletes the StatefulSet of a set beyond broker.sets once it is
@@ -84,14 +84,14 @@ milliseconds ClusterReconciler::pass(const CustomResource& resource, const std::
 }
 
 Condition ClusterReconciler::reconcile(const std::stop_token& stop) {
-  // The resource may be deleted while no operator runs.
+  // Record the pause in the binding, because the resource may be deleted while no operator runs.
   const std::string known =
       bound_release_.empty() ? text_at(fields_, "/release/name") : bound_release_;
   if (!known.empty() && is_bound_paused_ != (resource_.paused || resource_.dry_run)) {
     if (const auto bound = bind(known, stop); !bound) return failure_of(bound.error());
   }
   if (resource_.paused) {
-    change_ = {};  // somebody may remove the cause of a refusal meanwhile
+    change_ = {};  // the cause of a rejection may be fixed during the pause
     return {kReconciled, Truth::kUnknown, "Paused",
             "reconciliation is paused by the annotation gantry.dev/paused"};
   }
@@ -139,7 +139,7 @@ Result<Revisions> ClusterReconciler::open_release(const std::stop_token& stop) {
   }
   auto revisions =
       bound_release_ == name ? releases_.read(name, stop) : make_error(ErrorCode::kUnavailable, "");
-  if (!revisions) {  // also if somebody has deleted the binding
+  if (!revisions) {  // also if the binding was deleted
     GANTRY_TRY(bind(name, stop));
     // The API server's authorizer learns of a new binding a moment later.
     for (int tries = 0; tries < kBindingTries && !revisions && !stop.stop_requested(); ++tries) {
@@ -150,7 +150,7 @@ Result<Revisions> ClusterReconciler::open_release(const std::stop_token& stop) {
   }
   GANTRY_TRY(check_ownership(installer_, resource_, revisions->latest.get(), stop));
   if (!revisions->latest || !revisions->latest->is_pending() || resource_.dry_run) return revisions;
-  // Only this thread runs Helm for the release, so that run was interrupted.
+  // Only this thread runs Helm for the release, so the pending run was interrupted.
   GANTRY_TRY(releases_.mark_failed(*revisions->latest, stop));
   const std::string text = fmt::format("revision {} was left {}, and is repeated",
                                        revisions->latest->revision, revisions->latest->status);
@@ -168,7 +168,7 @@ Result<void> ClusterReconciler::remove_leftovers(const std::stop_token& stop) {
       GANTRY_TRY(remove_left_fields(installer_, target(), *failed, *deployed, stop));
       GANTRY_TRY(releases_.forget(*failed, stop));
     } else if (failed != latest && failed->values == latest->values) {
-      GANTRY_TRY(releases_.forget(*failed, stop));  // retries must not fill Helm's history
+      GANTRY_TRY(releases_.forget(*failed, stop));  // retries must not pile up revisions
     }
   }
   if (deployed && retained_) {
@@ -242,7 +242,7 @@ Condition ClusterReconciler::converge(const std::stop_token& stop) {
   } else {
     change_ = {};
   }
-  // A refused spec leaves the cluster as it was, and that includes repairs.
+  // A rejected spec leaves the cluster as it was, so repairs continue.
   if (installed == nullptr || installed->managed_by().empty() ||
       revisions.latest != revisions.deployed)
     return *problem;
@@ -288,7 +288,7 @@ Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::s
     input.defaults["broker"]["requireSpread"] = spread;
   }
   auto next = plan_release(input);
-  // A step that Helm has yet to take must be planned again after a failure, from the same times.
+  // Save the times only after Helm has applied the step, so that a failed step is planned again.
   if (next && previous() != nullptr &&
       next->upgrade.value == value_at(previous()->values, "/managedUpgrade")) {
     fields_["upgrade"] = next->upgrade.status;
@@ -297,7 +297,7 @@ Result<ReleasePlan> ClusterReconciler::plan(const Rollout& rollout, const std::s
   return next;
 }
 
-// Renders the release again with its own chart and values, if the cluster has changed under it.
+// Reapplies the release with its own chart and values if the live objects have drifted.
 Result<std::optional<Condition>> ClusterReconciler::maintain(const Release& release,
                                                              const Rollout& rollout,
                                                              const std::stop_token& stop) {
@@ -358,7 +358,7 @@ Condition ClusterReconciler::deploy(Attempt& attempt, const HelmInput& input,
     attempt.failure = {kReconciled, Truth::kUnknown, "DryRun",
                        "the next step would be " + progress.message};
   } else {
-    // A retry keeps the cause on display.
+    // During a retry, the status keeps showing the previous failure.
     publish(attempt.failure && attempt.failure->reason != kRefused ? *attempt.failure : progress,
             stop);
     drift_due_us_ = 0;
@@ -386,7 +386,7 @@ Result<Release> ClusterReconciler::render_checked(const HelmInput& input,
   auto rendered = dependencies_.helm.render(helm, input);
   if (!rendered) return rendered;
   GANTRY_TRY(check_configuration(*rendered, previous()));
-  // Until a cluster has run once, every value may be the mistake that has to be corrected.
+  // Until a cluster has run once, allow any change, because any value may need correcting.
   if (previous() != nullptr && number_at(fields_, "/release/settledReplicas"))
     GANTRY_TRY(check_compatibility(installer_, resource_.name_space, *rendered, *previous()));
   if (revisions_.deployed)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings the Helm release of one GantryCluster to its spec, a step in each pass. All state that
-// matters is in the release and the resource's status. Belongs to one thread.
+// Reconciles the Helm release of one GantryCluster with its spec, one step per pass. All essential
+// state is in the release and the resource's status. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -55,7 +55,7 @@ class ClusterReconciler {
   Result<Revisions> open_release(const std::stop_token& stop);
   Result<void> bind(const std::string& release, const std::stop_token& stop);
   HelmTarget target() const { return {resource_.name_space, release_name_of(resource_)}; }
-  // The installed release, or else the retained one. Null: the cluster is new.
+  // Returns the installed release, or else the retained one, or null for a new cluster.
   const Release* previous() const;
   Result<void> remove_leftovers(const std::stop_token& stop);
   Result<void> note_settled_replicas(const Rollout& rollout, const std::stop_token& stop);

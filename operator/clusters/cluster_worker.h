@@ -15,7 +15,7 @@ class ClusterWorker {
   ClusterWorker(const ClusterDependencies& dependencies, CustomResource resource);
 
   const std::string& uid() const { return uid_; }
-  // A pass begins if the spec or an annotation has changed.
+  // Starts a pass if the spec or an annotation has changed.
   void update(const CustomResource& resource);
 
  private:

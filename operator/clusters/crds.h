@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `gantry-cluster-operator apply-crds`: a hook of the operator's chart, because Helm never upgrades
-// CustomResourceDefinitions and cannot adopt those that another chart has installed. Blocks.
+// CustomResourceDefinitions and cannot adopt those that another chart has installed. Blocking.
 #pragma once
 
 #include <string>

@@ -14,11 +14,11 @@
 
 namespace gantry::ops {
 
-// For broker.requireSpread: "node" and "zone", where there are at least three usable ones.
+// Returns "node" and "zone", each only if at least three of that kind are usable.
 std::vector<std::string> possible_spread(std::span<const kube::Node> nodes);
 
-// The same for a new cluster. None if it has its own rules, or volumes that may be tied to one
-// node.
+// Returns possible_spread() for a new cluster. Empty if the cluster has its own rules, or volumes
+// that may be tied to one node.
 Result<std::vector<std::string>> default_spread(kube::ApiClient& own, kube::ApiClient& installer,
                                                 const CustomResource& resource,
                                                 const std::stop_token& stop);

@@ -21,7 +21,7 @@ using Clusters = std::map<ClusterReference, CustomResource>;
 struct Grants {
   using Account = std::pair<std::string, std::string>;  // namespace and name
   std::set<Account> node_readers{}, volume_managers{};
-  // By the namespace whose resources they serve.
+  // Each account is paired with the namespace whose resources it serves.
   std::set<std::pair<std::string, Account>> tenants{};
 
   bool operator==(const Grants&) const = default;
@@ -34,7 +34,7 @@ bool allows(const CustomResource& cluster, const std::string& name_space);
 // (topics, consumer groups and users) there names the cluster.
 Grants wanted_grants(const Clusters& clusters, const std::vector<CustomResource>& resources);
 
-// Also revokes what is not wanted.
+// Also revokes the grants that are not in `grants`.
 Result<void> apply_grants(const config::ClusterOperatorConfig& config, kube::ApiClient& client,
                           const Grants& grants, const std::stop_token& stop);
 

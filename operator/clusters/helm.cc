@@ -20,7 +20,7 @@ using Json = nlohmann::json;
 constexpr std::size_t kComplaintMax = 2000;
 
 Result<void> write_file(const std::filesystem::path& path, const std::string& content) {
-  std::error_code ignored;  // the write reports it
+  std::error_code ignored;  // the write below reports any failure
   std::filesystem::create_directories(path.parent_path(), ignored);
   std::ofstream file(path, std::ios::binary);
   file << content;
@@ -66,7 +66,7 @@ Result<void> write_chart(const Json& chart, const std::string& directory) {
       GANTRY_TRY(write_file(root / name, *content));
     }
   }
-  // JSON is YAML.
+  // JSON is valid YAML.
   GANTRY_TRY(write_file(root / "Chart.yaml", value_at(chart, "/metadata").dump()));
   GANTRY_TRY(write_file(root / "values.yaml", value_at(chart, "/values").dump()));
   const std::string schema = from_base64(text_at(chart, "/schema")).value_or("");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs Helm as the installer of a namespace. Blocks; any thread.
+// Runs Helm as the installer of a namespace. Blocking and thread-safe.
 #pragma once
 
 #include <atomic>
@@ -18,23 +18,23 @@ namespace gantry::ops {
 
 struct HelmTarget {
   std::string name_space{}, release{};
-  std::function<bool()> cancelled{};       // Helm is then killed, and may leave the release pending
-  std::function<bool()> waits_for_hook{};  // Helm is idle, so another run may have its slot
+  std::function<bool()> cancelled{};       // if true, Helm is killed; the release may stay pending
+  std::function<bool()> waits_for_hook{};  // if true, Helm is idle and another run may start
 };
 
 struct HelmInput {
   nlohmann::json values = nlohmann::json::object();
-  const Release* chart_of = nullptr;  // null: the operator's chart
+  const Release* chart_of = nullptr;  // if null, the operator's chart is used
   bool runs_hooks = true;
 };
 
-// Errors as of run_program().
+// The methods return the same errors as run_program().
 class Helm {
  public:
   virtual ~Helm() = default;
-  // The release that upgrade() would make. Changes nothing.
+  // Returns the release that upgrade() would create. Changes nothing.
   virtual Result<Release> render(const HelmTarget& target, const HelmInput& input) = 0;
-  // Installs it if it is missing. Waits for hooks, but not for pods.
+  // Installs the release if it is missing. Waits for hooks, but not for pods.
   virtual Result<void> upgrade(const HelmTarget& target, const HelmInput& input) = 0;
   virtual Result<void> uninstall(const HelmTarget& target) = 0;
 };
@@ -51,7 +51,7 @@ class HelmProgram final : public Helm {
 
  private:
   static constexpr std::ptrdiff_t kParallelRuns = 4;  // each takes about 100 MB
-  // Beyond these, a run is cancelled when it begins to wait, and its hook goes on without it.
+  // Beyond this limit, a run is cancelled when it begins to wait. Its hook keeps running.
   static constexpr std::ptrdiff_t kWaitingRuns = 6;
 
   Result<std::string> run(const HelmTarget& target, const HelmInput* input,
@@ -66,9 +66,9 @@ class HelmProgram final : public Helm {
   std::atomic<std::int64_t> successes_ = 0, failures_ = 0;
 };
 
-// Writes the chart that a release has stored as a directory.
+// Writes the chart that is stored in a release to `directory`.
 Result<void> write_chart(const nlohmann::json& chart, const std::string& directory);
-// Helm's standard error as one line, without what only concerns the chart's authors.
+// Returns Helm's standard error as one line, without the details meant for chart authors.
 std::string helm_complaint(const std::string& output);
 
 }  // namespace gantry::ops

@@ -19,7 +19,7 @@ bool needs_hooks(kube::ApiClient& installer, const std::string& name_space,
        value_at(revisions.latest->values, "/security") != value_at(next.values, "/security")))
     return true;
   for (const ManifestObject& hook : next.hooks) {
-    // The name of a Job has a hash of its spec.
+    // A Job's name contains a hash of its spec.
     if (hook.text({"metadata", "annotations", "helm.sh/hook"}) != "pre-install,pre-upgrade" ||
         std::ranges::count(revisions.deployed->hooks, hook.title(), &ManifestObject::title) == 0)
       return true;

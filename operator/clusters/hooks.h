@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a release's hooks have to run, and why they do not finish. Blocks.
+// Determines whether a release's hooks have to run, and why a hook does not finish. Blocking.
 #pragma once
 
 #include "operator/clusters/release.h"
@@ -13,7 +13,7 @@ bool needs_hooks(kube::ApiClient& installer, const std::string& name_space,
 
 struct HookJob {
   bool exists = false;
-  std::string problem{};  // why it does not start or has failed
+  std::string problem{};  // why the Job does not start, or why it failed
 };
 HookJob unfinished_hook(kube::ApiClient& installer, const std::string& name_space,
                         const Release& release, const std::stop_token& stop);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The identity that reads and changes a release. The operator impersonates it, and it has rights in
-// one namespace only. Whoever can write Secrets there can forge Helm's record of a release, so Helm
-// must not run with the operator's own rights.
+// The installer is the identity that reads and changes a release. The operator impersonates it, and
+// it has rights in one namespace only. Anyone who can write Secrets there can forge Helm's record
+// of a release, so Helm must not run with the operator's own rights.
 //
-// Each cluster has one RoleBinding for it. That is also the record of the releases to uninstall
-// when their resources are gone, since there are no finalizers.
+// Each cluster has one RoleBinding for the installer. Since there are no finalizers, the bindings
+// also record which releases to uninstall when their resources are gone.
 #pragma once
 
 #include <stop_token>
@@ -28,7 +28,7 @@ const kube::ObjectKind& role_binding_kind();
 kube::ApiResult<std::vector<kube::Object>> list_bindings(
     const config::ClusterOperatorConfig& config, kube::ApiClient& client, const std::string& role,
     const std::stop_token& stop);
-// One that list_bindings() finds, for a service account.
+// Builds a RoleBinding for a service account, in the form that list_bindings() finds.
 nlohmann::json binding_json(const config::ClusterOperatorConfig& config, const std::string& role,
                             const std::string& name, const std::string& account_namespace,
                             const std::string& account);
@@ -36,10 +36,10 @@ nlohmann::json binding_json(const config::ClusterOperatorConfig& config, const s
 struct InstallerBinding {
   ClusterReference cluster{};
   std::string release{};
-  // Set once the deletion of a resource with deletionPolicy Delete was seen: the prefix of the
-  // release's Secrets.
+  // The name prefix of the release's Secrets. Set only after the operator has seen the deletion of
+  // a resource with deletionPolicy Delete.
   std::string delete_data{};
-  bool is_paused = false;  // or in a dry run, when the resource was last seen
+  bool is_paused = false;  // the resource was paused or in a dry run when last seen
 };
 
 InstallerBinding parse_installer_binding(const kube::Object& binding);

@@ -28,7 +28,7 @@ Result<void> remove_left(kube::ApiClient& installer, const HelmTarget& target,
   // An adopted release may name objects that the installer has no permission for.
   if (!live)
     return object.kind.kind.starts_with("Cluster") ? Result<void>() : unless_missing(live.error());
-  // The revision may never have created it, and somebody else may have since.
+  // The revision may never have created this object, and it may belong to someone else.
   const Json json = parse_json(live->json);
   const bool is_hook = !text_at(json, "/metadata/annotations/helm.sh~1hook").empty();
   if (text_at(json, is_hook ? "/metadata/labels/app.kubernetes.io~1instance"

@@ -31,7 +31,7 @@ Json declared_part(Json object) {
   return object;
 }
 
-// Creating an object that exists competes with that object for node ports and quota.
+// A dry-run create competes with the existing object for node ports and quota. Ignore those errors.
 bool is_rejection(const kube::ApiError& error) {
   const std::string& message = error.status.message;
   if (message.contains("already allocated") || message.contains("exceeded quota")) return false;
@@ -39,7 +39,7 @@ bool is_rejection(const kube::ApiError& error) {
          error.is_status(kHttpInvalid);
 }
 
-// Empty: all its pods are current and available.
+// Returns an empty string if all of the workload's pods are up to date and available.
 std::string rollout_obstacle(const Json& workload) {
   const auto count = [&](const char* pointer) { return number_at(workload, pointer).value_or(0); };
   const std::int64_t wanted = count("/spec/replicas");
@@ -58,8 +58,8 @@ std::string rollout_obstacle(const Json& workload) {
 LiveObjects::LiveObjects(kube::ApiClient& client, std::string name_space)
     : client_(client), name_space_(std::move(name_space)) {}
 
-// A dry run of a creation is validated before its name is found to be taken. One of an apply would
-// keep the fields that the new revision removes, and could fail because of them.
+// Uses a dry-run create, which is validated before the name conflict is detected. A dry-run apply
+// would keep the fields that the new revision removes, and could fail because of them.
 Result<void> LiveObjects::validate(const Release& release, const Release* installed,
                                    const std::stop_token& stop) {
   for (const ManifestObject& object : release.objects) {
@@ -101,7 +101,7 @@ Result<bool> LiveObjects::differs(const ManifestObject& object, const kube::Obje
   const std::size_t hash = std::hash<std::string>()(object.yaml + declared.dump());
   if (matched_[object.title()] == hash) return false;
   const auto applied = apply(object, true, stop);
-  // The manifest was valid once, so a change by hand is in its way.
+  // The manifest was valid once, so a manual change must conflict with it.
   if (!applied && applied.error().is_status(kHttpInvalid)) return true;
   if (!applied) return unavailable(applied.error());
   const Json then = parse_json(*applied);
@@ -109,7 +109,7 @@ Result<bool> LiveObjects::differs(const ManifestObject& object, const kube::Obje
     matched_[object.title()] = hash;
     return false;
   }
-  // If it has changed between the two requests, the next check decides.
+  // If the object changed between the two requests, leave the decision to the next check.
   return text_at(then, "/metadata/resourceVersion") == live.version;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares the objects of a release with the API server. The API server does the comparing and the
-// validating, in dry runs, so its defaults and number formats are no differences. Same thread as
-// its client, which outlives it.
+// Compares a release's objects with the live ones. The API server compares and validates them in
+// dry runs, so its defaults and number formats do not count as differences. Use only on the thread
+// of the client, which must outlive this.
 #pragma once
 
 #include <cstddef>
@@ -32,11 +32,11 @@ struct Rollout {
   struct Unready {  // a workload that lacks current or available pods
     std::string name{}, obstacle{}, problem{};
   };
-  State state = State::kDone;  // kIncomplete: a workload is missing
+  State state = State::kDone;  // kIncomplete if a workload is missing
   std::string detail{};
   std::string problem{};            // why a pod does not start
   bool are_brokers_current = true;  // their pods have the newest template, and none is surplus
-  std::int64_t ready_members = 0;   // of the set with the fewest
+  std::int64_t ready_members = 0;   // the minimum over all sets
   std::vector<Unready> unready{};
 };
 
@@ -44,8 +44,8 @@ class LiveObjects {
  public:
   LiveObjects(kube::ApiClient& client, std::string name_space);
 
-  // kInvalidArgument: Kubernetes would reject one of them, so Helm would fail halfway. Those that
-  // are the same in `installed`, which may be null, are not checked.
+  // Fails with kInvalidArgument if Kubernetes would reject an object, which would make Helm fail
+  // halfway. Skips the objects that are the same in `installed`, which may be null.
   Result<void> validate(const Release& release, const Release* installed,
                         const std::stop_token& stop);
   // Objects that are missing, or differ in a field that the release sets.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the Services of a release that wait for a load balancer. Blocks.
+// Finds the Services of a release that wait for a load balancer. Blocking.
 #pragma once
 
 #include <stop_token>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// gantry-cluster-operator: the process around the cluster operator, and the hook of its chart.
+// The entry point of gantry-cluster-operator, which also serves as a hook of its chart.
 #include <cstdio>
 #include <memory>
 #include <utility>

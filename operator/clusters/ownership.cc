@@ -25,7 +25,7 @@ Result<void> check_adoptable(const CustomResource& resource, const Release& rele
   const std::string name = release_name_of(resource);
   if (text_at(release.chart, "/metadata/name") != "gantry")
     return not_owned(fmt::format("the Helm release {} is not Gantry's: use another name", name));
-  // Topics, groups and users name that resource, and cannot move to another.
+  // Topics, groups and users refer to the release's GantryCluster by name, so it must be kept.
   const ManifestObject* config = release.find("ConfigMap", "operator");
   const std::string report = config == nullptr
                                  ? resource.name

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a GantryCluster may take a Helm release, and the status that describes one it has.
+// Decides whether a GantryCluster may manage a Helm release, and describes it for the status.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -10,12 +10,12 @@
 
 namespace gantry::ops {
 
-// kInvalidArgument refuses the spec. `latest` is null if the release does not exist.
+// Rejects the spec with kInvalidArgument. `latest` is null if the release does not exist.
 Result<void> check_ownership(kube::ApiClient& installer, const CustomResource& resource,
                              const Release* latest, const std::stop_token& stop);
 
-// A resource that was only a report belongs to its release's ConfigMap, and would be deleted with
-// it.
+// Removes the owner reference of a GantryCluster that was only a status report. Otherwise it would
+// be deleted with its release's ConfigMap.
 Result<void> remove_report_owner(kube::ApiClient& client, const CustomResource& resource,
                                  const std::stop_token& stop);
 

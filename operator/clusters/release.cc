@@ -57,14 +57,14 @@ std::string gzip(std::string text) {
   return packed;
 }
 
-// Kubernetes encodes the value, and Helm has done so before.
+// The value is base64-encoded twice: by Helm, and then by Kubernetes.
 std::optional<std::string> unpack_release(const kube::Object& secret) {
   const auto encoded = from_base64(text_at(parse_json(secret.json), "/data/release"));
   const auto packed = encoded ? from_base64(*encoded) : std::nullopt;
   return packed ? gunzip(*packed) : std::nullopt;
 }
 
-// The limits are for aliases in a forged release, which can form cycles.
+// The limits guard against a forged release, whose YAML aliases can form cycles.
 Json node_json(const YAML::Node& node, int depth_left, std::size_t& nodes_left) {
   --nodes_left;
   if (depth_left == 0 || node.IsNull()) return nullptr;
@@ -113,7 +113,7 @@ Result<void> add_document(std::string_view document, std::vector<ManifestObject>
   } catch (const YAML::Exception& error) {
     return make_error(ErrorCode::kCorrupt, std::string("the manifest is invalid: ") + error.what());
   }
-  // They become part of URLs.
+  // Validate the names, because they become part of URLs.
   std::string group = object.kind.api_version;
   std::ranges::replace(group, '/', '-');
   if (!kube::is_object_name(object.name) || !kube::is_object_name(object.kind.plural) ||

@@ -23,12 +23,12 @@ struct ManifestObject {
   std::string yaml{};
 
   std::string title() const { return kind.kind + " " + name; }
-  // A text in it, by the keys that lead there. Empty if there is none.
+  // Returns the string at the path `keys`, or an empty string if there is none.
   std::string text(const std::vector<std::string>& keys) const;
   nlohmann::json json() const;
 };
 
-// A text in a YAML document. Empty if there is none, or the document is invalid.
+// Returns the string at the path `keys`. Empty if there is none, or the YAML is invalid.
 std::string yaml_text(const std::string& yaml, const std::vector<std::string>& keys);
 Result<std::vector<ManifestObject>> parse_manifest(std::string_view manifest);
 
@@ -36,37 +36,37 @@ struct Release {
   std::string secret{};
   std::int64_t revision = 0;
   std::string status{};                              // deployed, failed, pending-upgrade, …
-  nlohmann::json values = nlohmann::json::object();  // those that were given
+  nlohmann::json values = nlohmann::json::object();  // the user-supplied values
   nlohmann::json chart = nlohmann::json::object();
   std::vector<ManifestObject> objects{};
-  std::vector<ManifestObject> hooks{};  // of installations and upgrades
+  std::vector<ManifestObject> hooks{};  // the install and upgrade hooks
 
-  std::string managed_by() const;  // the name of its GantryCluster; empty: it has none
+  std::string managed_by() const;  // the name of its GantryCluster; empty if it has none
   bool is_pending() const { return status.starts_with("pending-") || status == "uninstalling"; }
-  // The first of that kind and component. Null if there is none.
+  // Returns the first object of that kind and component, or null.
   const ManifestObject* find(std::string_view kind, std::string_view component) const;
-  const ManifestObject* counterpart(const ManifestObject& object) const;  // null: there is none
+  const ManifestObject* counterpart(const ManifestObject& object) const;  // null if there is none
   std::int64_t count_sets() const;  // including those that are being drained
-  std::int64_t replicas() const;    // of each set
+  std::int64_t replicas() const;    // members per set
 };
 
-// Of the JSON that Helm stores, and prints with `-o json`.
+// Parses the JSON that Helm stores, and prints with `-o json`.
 Result<Release> parse_release(std::string_view json);
 Result<Release> decode_release_secret(const kube::Object& secret);
 
 struct Revisions {
-  std::shared_ptr<const Release> latest{};               // null: there is no such release
+  std::shared_ptr<const Release> latest{};               // null if the release does not exist
   std::shared_ptr<const Release> deployed{};             // the last revision that succeeded, if any
-  std::vector<std::shared_ptr<const Release>> failed{};  // whose leftovers may still exist
+  std::vector<std::shared_ptr<const Release>> failed{};  // these may still have leftovers
 };
 
-// Same thread as its client, which outlives it.
+// Use only on the thread of the client, which must outlive this.
 class ReleaseReader {
  public:
   ReleaseReader(kube::ApiClient& client, const std::string& name_space);
 
   Result<Revisions> read(const std::string& release, const std::stop_token& stop);
-  // Helm refuses to run while a revision is pending. Its record says what it may have created.
+  // Helm refuses to run while a revision is pending. The record is kept, to find its leftovers.
   Result<void> mark_failed(const Release& revision, const std::stop_token& stop);
   // Deletes the record of a revision.
   Result<void> forget(const Release& revision, const std::stop_token& stop);

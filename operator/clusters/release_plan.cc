@@ -54,12 +54,12 @@ void find_missing(const Json& given, const Json& spec, const Json& defaults,
   }
 }
 
-// A value that the spec forgets would change the cluster by accident.
+// A value that the spec omits would change the cluster by accident.
 Result<void> check_adoption(const Release& release, const Json& spec) {
   Json given = release.values;
   if (given["image"].is_object()) given["image"].erase("tag");  // adoption upgrades the cluster
   if (given["image"].is_null()) given.erase("image");
-  given.erase("managedUpgrade");  // of a release that was handed back
+  given.erase("managedUpgrade");  // left by earlier management of this release
   std::string missing;
   find_missing(given, spec, value_at(release.chart, "/values"), "spec", missing);
   if (missing.empty()) return {};
@@ -104,7 +104,7 @@ bool same_apart_from_replicas(Json one, Json other) {
   return same_apart_from_step(std::move(one), std::move(other));
 }
 
-// The chart and the sidecars change sets, members and volumes only in a cluster that is installed.
+// Reinstalls with the retained sets, members and volumes, which can change only once installed.
 void return_as_it_was(const PlanInput& input, Json& values) {
   for (const char* pointer : {"/broker/replicas", "/broker/persistence/enabled",
                               "/broker/persistence/size", "/broker/persistence/storageClass"}) {
@@ -117,8 +117,8 @@ void return_as_it_was(const PlanInput& input, Json& values) {
   values["broker"].erase("dropSets");
 }
 
-// New members join only those with the same secrets, and no pod restarts while one is joining.
-// Members leave only through a leader.
+// A member can join only a set that has the same member secret, and no pod restarts while one is
+// joining. Removing a member needs a leader.
 void order_replicas(const PlanInput& input, ReleasePlan& plan) {
   const Release& installed = *input.installed;
   const std::int64_t now = installed.replicas(), settled = *input.settled_replicas;
@@ -131,7 +131,7 @@ void order_replicas(const PlanInput& input, ReleasePlan& plan) {
     plan.postponed = field_name(kSecret);
   }
   const std::int64_t ready = input.rollout.ready_members;
-  // Members that were removed by hand are not ready. The chart refuses until their pods are gone.
+  // Manually removed members are not ready. The chart rejects the change until their pods are gone.
   const bool is_manual = std::ranges::any_of(
       std::array{"/sidecar/enabled", "/sidecar/manageMembers", "/broker/drain/enabled"},
       [&](const char* pointer) { return flag_at(plan.values, pointer) == false; });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// From a GantryCluster's spec and the installed release to the next values for Helm. Pure, so an
-// operator that has crashed finds the same next step.
+// Computes the next Helm values from a GantryCluster's spec and the installed release. Pure, so the
+// operator finds the same next step after a crash.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -19,31 +19,31 @@ namespace gantry::ops {
 struct PlanInput {
   const CustomResource& resource;
   const Release* installed = nullptr;  // the last revision that succeeded
-  // For a cluster that is not managed yet. Later it keeps them, whatever the operator's become.
+  // Applied when a cluster is first managed. It keeps them even if the operator's defaults change.
   nlohmann::json defaults = nlohmann::json::object();
   std::string chart_version{};            // of the operator's chart
-  std::optional<SecurityStep> settled{};  // that of the last rollout that has finished
+  std::optional<SecurityStep> settled{};  // the step of the last finished rollout
   bool allows_lost_volumes = false;
-  std::optional<std::int64_t> settled_replicas{};  // of the last rollout that has finished
+  std::optional<std::int64_t> settled_replicas{};  // as of the last finished rollout
   Rollout rollout{};
-  // Not 0: `installed` was uninstalled, and has left the volumes of so many broker sets.
+  // If not 0, `installed` was uninstalled and has left the volumes of this many broker sets.
   std::int64_t retained_sets = 0;
   UpgradeObservation upgrade{};
 };
 
 struct ReleasePlan {
   nlohmann::json values = nlohmann::json::object();
-  bool changes = true;  // false: the installed release has these values
+  bool changes = true;  // false if the installed release already has these values
   // A cluster keeps its chart until its version changes, because the chart must fit the images.
   bool keeps_chart = false;
-  std::string security{};   // which step this is, if further ones follow
+  std::string security{};   // describes this security step, if further ones follow
   std::string postponed{};  // the field that changes after this rollout
   UpgradePlan upgrade{};
 };
 
 std::string release_name_of(const CustomResource& resource);
 
-// An error refuses the spec, and names the field and the remedy.
+// An error rejects the spec, and names the field and the remedy.
 Result<ReleasePlan> plan_release(const PlanInput& input);
 
 }  // namespace gantry::ops

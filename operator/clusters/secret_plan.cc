@@ -16,7 +16,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr const char *kCertificateKey = "tls.crt", *kPrivateKey = "tls.key", *kTrustKey = "ca.crt";
-constexpr std::size_t kTokenBytesMin = 16;  // as the servers check it
+constexpr std::size_t kTokenBytesMin = 16;  // the same limit as in the servers
 
 // `command` is that of a hook: gantry-sidecar make-secret or make-certificates.
 void add_generated(const Json& command, NeededSecrets& needed) {
@@ -78,7 +78,7 @@ bool is_blank(const std::string& text) {
   return text.find_first_not_of(" \t\r\n") == std::string::npos;
 }
 
-// Why a server would not start with these values. Empty if it would.
+// Returns why a server would not start with these values, or an empty string.
 std::string defect_of(const NeededSecret& secret, const SecretValues& values) {
   for (const std::string& key : secret.keys) {
     const std::string value = value_or_empty(values, key);
@@ -120,10 +120,10 @@ void plan_irreplaceable(const std::string& name, const NeededSecret& secret,
                 name, fmt::join(secret.keys, ", "));
 }
 
-// The hook repairs broken certificates and those of its CA. It leaves those of other CAs alone.
+// The hook repairs broken certificates and those of its own CA, but not those of other CAs.
 void plan_certificates(const NeededSecrets& needed, const SecretsByName& live, SecretPlan& plan) {
   tls::KeyPair authority;
-  std::map<std::string, std::string> bundles;  // that pods trust, each with one Secret that has it
+  std::map<std::string, std::string> bundles;  // trusted CA bundle -> a Secret that holds it
   for (const auto& [name, secret] : needed) {
     if (secret.origin == SecretOrigin::kAuthority)
       authority = pair_in(value_or_empty(plan.copy, name));

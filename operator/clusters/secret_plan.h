@@ -13,11 +13,11 @@
 namespace gantry::ops {
 
 enum class SecretOrigin : std::uint8_t {
-  kUser,          // somebody else provides it
+  kUser,          // the user provides it
   kCredentials,   // random values that running servers share, and that a hook must not replace
   kAuthority,     // the CA, which a hook must not replace either
   kConsoleToken,  // a hook may replace it
-  kCertificate,   // a hook may issue it again
+  kCertificate,   // a hook may reissue it
 };
 
 struct NeededSecret {
@@ -28,7 +28,7 @@ struct NeededSecret {
 };
 using NeededSecrets = std::map<std::string, NeededSecret>;  // by name
 
-// Those that its hooks generate, and those without which its pods do not start.
+// Returns the Secrets that the release's hooks generate, and those that its pods need to start.
 NeededSecrets needed_secrets(const Release& release);
 
 using SecretValues = std::map<std::string, std::string>;
@@ -36,14 +36,14 @@ using SecretsByName = std::map<std::string, SecretValues>;
 
 struct SecretPlan {
   SecretsByName restore{};  // the values to write back
-  SecretsByName copy{};     // the last good values of those that a hook must not replace
-  // The rest are messages, by the Secret's name.
+  SecretsByName copy{};     // the last good values of Secrets that a hook must not replace
+  // The remaining fields map a Secret's name to a message.
   std::map<std::string, std::string> for_hooks{};  // running the hooks repairs it
-  std::map<std::string, std::string> unusable{};   // generated, and a person has to repair it
-  std::map<std::string, std::string> absent{};     // the user's, and missing or incomplete
+  std::map<std::string, std::string> unusable{};   // generated, and needs manual repair
+  std::map<std::string, std::string> absent{};     // user-provided, and missing or incomplete
 };
 
-// `live` lacks the Secrets that do not exist. `copy` is that of the last plan.
+// `live` omits the Secrets that do not exist. `copy` comes from the previous plan.
 SecretPlan plan_secrets(const NeededSecrets& needed, const SecretsByName& live,
                         const SecretsByName& copy);
 

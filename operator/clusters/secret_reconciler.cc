@@ -13,7 +13,7 @@
 namespace gantry::ops {
 namespace {
 
-// The keys of the copy are SECRET_KEY. No Secret has an underscore in its name.
+// The copy's keys have the form SECRET_KEY. A Secret's name cannot contain an underscore.
 SecretValues packed(const SecretsByName& secrets) {
   SecretValues all;
   for (const auto& [name, values] : secrets) {
@@ -31,7 +31,7 @@ SecretsByName unpacked(const SecretValues& all) {
   return secrets;
 }
 
-// Other keys of a Secret that exists stay.
+// If the Secret exists, its other keys are kept.
 Result<void> write_secret(kube::ApiClient& installer, kube::Secret secret) {
   const auto found = kube::read_secret(installer, secret.name_space, secret.name);
   if (found) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the generated Secrets of a managed cluster usable. Those that a hook must not replace are
 // copied to the Secret gantry.secrets.RELEASE, which belongs to the GantryCluster, and restored
-// from there. Blocks; same thread as its client and events, which outlive it.
+// from there. Blocking. Use only on the thread of the client and events, which must outlive this.
 #pragma once
 
 #include <stop_token>
@@ -20,7 +20,7 @@ class SecretReconciler {
   SecretReconciler(kube::ApiClient& installer, kube::Events& events)
       : installer_(installer), events_(events) {}
 
-  // Restores and copies, except in a dry run. The plan says what is left to do.
+  // Restores and copies Secrets, except in a dry run. The returned plan says what is left to do.
   Result<SecretPlan> pass(const CustomResource& cluster, const Release& installed,
                           const std::stop_token& stop);
   // Fails if the hooks of `next` would replace a Secret that the running servers depend on.
@@ -30,7 +30,7 @@ class SecretReconciler {
  private:
   kube::ApiClient& installer_;
   kube::Events& events_;
-  std::string parsed_;  // the revision that needed_ is of
+  std::string parsed_;  // the revision from which needed_ was computed
   NeededSecrets needed_;
 };
 

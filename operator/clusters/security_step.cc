@@ -25,7 +25,7 @@ SecurityStep installed_step(const Release& release) {
   for (const ManifestObject& object : release.objects) {
     if (object.kind.kind != "ConfigMap" || object.component != "broker") continue;
     const std::string config = object.text({"data", "broker.yaml"});
-    // Credentials elsewhere were set up without the chart's `security` values.
+    // Credentials at another path were set up without the chart's `security` values.
     if (!yaml_text(config, {"innerClientAuthenticationCredentials"})
              .starts_with("/etc/gantry-access"))
       continue;

@@ -18,13 +18,13 @@ enum class SecurityStep : std::uint8_t { kOff, kOffered, kEnforced, kTlsRequired
 const char* to_string(SecurityStep step);
 std::optional<SecurityStep> parse_security_step(std::string_view text);
 
-// As the release's brokers are configured.
+// Returns the step that the release's brokers are configured for.
 SecurityStep installed_step(const Release& release);
-// As the values ask; `auto` keeps what is installed.
+// Returns the step that `values` request. `auto` keeps the installed step.
 Result<SecurityStep> wanted_step(const nlohmann::json& values, SecurityStep installed);
 
-// One step towards `wanted`, once all pods have the installed one. Before that, only the way back
-// to `settled` is safe, which is the step of the pods that have not been replaced yet.
+// Moves one step toward `wanted`, once all pods run the installed step. Until then, the only safe
+// move is back to `settled`, the step of the pods that have not been replaced yet.
 SecurityStep next_step(SecurityStep installed, SecurityStep wanted,
                        std::optional<SecurityStep> settled);
 

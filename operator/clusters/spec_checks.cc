@@ -35,7 +35,7 @@ Result<void> check_file(std::string_view server, const std::string& file) {
   return {};
 }
 
-// By the field of the spec. Empty if the release has no valid configuration.
+// Returns the immutable settings, by spec field. Empty if the release has no valid configuration.
 std::map<std::string, std::string> fixed_settings(const Release& release) {
   std::map<std::string, std::string> fixed;
   for (const ManifestObject& object : release.objects) {
@@ -56,7 +56,7 @@ std::map<std::string, std::string> fixed_settings(const Release& release) {
   return fixed;
 }
 
-// Of the brokers' pods. Null: they have none of that name.
+// Returns the broker pods' volume of that name, or null if there is none.
 nlohmann::json secret_volume(const Release& release, std::string_view name) {
   const ManifestObject* const brokers = release.find("StatefulSet", "broker");
   const nlohmann::json json = brokers == nullptr ? nlohmann::json() : brokers->json();

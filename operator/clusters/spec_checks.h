@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks a rendered release for what the servers would refuse. kInvalidArgument names the field.
+// Checks a rendered release for settings that servers would reject. The error, kInvalidArgument,
+// names the field.
 #pragma once
 
 #include "operator/clusters/release.h"
 
 namespace gantry::ops {
 
-// With the servers' own validation. Files that `before` has too are not checked, because its
-// servers may be older than this operator. It may be null.
+// Runs the servers' own validation. Skips the files that are the same in `before`, because its
+// servers may be older than this operator. `before` may be null.
 Result<void> check_configuration(const Release& next, const Release* before);
 
 // Whether members of `next` can open the stores of `running`, and join its members.

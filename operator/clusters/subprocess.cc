@@ -53,9 +53,9 @@ Result<pid_t> spawn(Invocation invocation, const std::string& out, const std::st
                                                  std::generic_category().message(error));
 }
 
-// Its status, or nothing if it was cancelled.
+// Returns the child's wait status, or nullopt if it was cancelled.
 std::optional<int> wait_for_child(pid_t child, const std::function<bool()>& cancelled) {
-  // If the kernel has no such descriptor, poll() only times out.
+  // If the kernel does not support pidfd_open, poll() simply times out.
   pollfd end{
       .fd = static_cast<int>(syscall(SYS_pidfd_open, child, 0)), .events = POLLIN, .revents = 0};
   int status = -1;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a program and collects its output. Blocks; any thread.
+// Runs a program and collects its output. Blocking and thread-safe.
 #pragma once
 
 #include <functional>
@@ -13,13 +13,13 @@ namespace gantry::ops {
 struct Invocation {
   std::vector<std::string> arguments{};    // the first is the program's path
   std::vector<std::string> environment{};  // KEY=VALUE; nothing is inherited
-  std::string directory{};                 // for the files that take its output
-  // Asked ten times a second. True: the program is killed.
+  std::string directory{};                 // holds the files that capture its output
+  // Polled ten times a second. If it returns true, the program is killed.
   std::function<bool()> cancelled{};
 };
 
-// Returns its standard output. Errors: kInvalidArgument with its standard error if it fails, kBusy
-// if it was cancelled, kUnavailable if it cannot start or is killed by something else.
+// Returns the program's standard output. Fails with kInvalidArgument and its standard error if it
+// fails, kBusy if it is cancelled, or kUnavailable if it cannot start or is killed externally.
 Result<std::string> run_program(const Invocation& invocation);
 
 }  // namespace gantry::ops

@@ -67,7 +67,7 @@ Result<void> uninstall_cluster(const ClusterDependencies& dependencies, Installe
   kube::ApiClient own(dependencies.account, cluster_api_options());
   kube::ApiClient installer(dependencies.account,
                             installer_api_options(dependencies.config, cluster.name_space));
-  // The operator's copy of the resources may be behind.
+  // Ask the API server, because the operator's copy of the resources may be stale.
   const auto resource =
       kube::Objects(own, cluster_kind(), cluster.name_space).get(cluster.name, stop);
   if (resource) return {};

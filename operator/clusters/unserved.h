@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells topics, consumer groups and users that no cluster serves why that is.
+// Explains in the status of a topic, consumer group or user why no cluster serves it.
 #pragma once
 
 #include <optional>
@@ -11,8 +11,8 @@
 
 namespace gantry::ops {
 
-// `watched`: the operator's namespaces; empty: all. Nothing if the resource is served, or names a
-// cluster that the operator cannot see.
+// `watched` lists the operator's namespaces; empty means all. Returns nullopt if the resource is
+// served, or names a cluster that the operator cannot see.
 std::optional<Condition> why_unserved(const CustomResource& resource, const Clusters& clusters,
                                       const std::vector<std::string>& watched);
 

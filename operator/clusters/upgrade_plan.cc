@@ -23,9 +23,9 @@ using Phase = UpgradePlan::Phase;
 constexpr std::int64_t kFinalizeAfterMs = 24LL * 3600 * 1000, kDefaultWaveSeconds = 60;
 constexpr std::array kPhaseNames{"", "Rolling", "Halted", "Observing", "Reversible"};
 
-// The value managedUpgrade. A level of 0 is unknown.
+// The chart value managedUpgrade. A level of 0 means unknown.
 struct UpgradeState {
-  std::string origin;          // the version to which there is a way back; empty: there is none
+  std::string origin;          // the version to roll back to; empty if there is none
   std::int64_t level = 0;      // the feature level under that version
   Json held = Json::object();  // by StatefulSet: the manifests that a waiting set keeps
   std::map<std::string, std::int64_t> finalized;  // the origins of past upgrades, and their levels
@@ -131,7 +131,7 @@ class UpgradePlanner {
     }
     return names;
   }
-  // A time in the last status, if that was about the same step.
+  // Returns a time from the previous status, if that status describes the same step.
   std::optional<std::int64_t> noted_time(const char* field) const {
     if (!is_same_step()) return std::nullopt;
     return kube::parse_kube_time(text_at(input_.seen.status, field));
@@ -141,7 +141,7 @@ class UpgradePlanner {
            array_at(input_.seen.status, "/waitingSets").size() == state_.held.size();
   }
 
-  // The first set goes first, together with those that an abandoned version has left unhealthy.
+  // The first wave has the first set, and the sets that an abandoned version has left unhealthy.
   void begin() {
     const bool supersedes = !state_.origin.empty();
     if (!supersedes) state_.origin = running_;
@@ -191,7 +191,7 @@ class UpgradePlanner {
            });
   }
 
-  // Of all workloads that have got the wanted version. If one is not ready, sets the phase.
+  // Checks all workloads that have the wanted version. If one is not ready, sets the phase.
   bool check_health() {
     using enum Rollout::State;
     const Rollout* const rollout = input_.rollout;
@@ -218,7 +218,7 @@ class UpgradePlanner {
     return false;
   }
 
-  // A wave has as many sets as have gone before it, so at most half of all sets restart together.
+  // A wave has as many sets as all earlier waves, so at most half of all sets restart together.
   void next_wave(bool is_healthy) {
     const std::vector<std::string> waiting = waiting_sets();
     std::size_t size = 0;

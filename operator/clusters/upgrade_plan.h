@@ -18,17 +18,17 @@
 namespace gantry::ops {
 
 struct UpgradeObservation {
-  nlohmann::json status{};       // status.upgrade, as the last pass has left it
+  nlohmann::json status{};       // status.upgrade, as of the previous pass
   nlohmann::json broker_sets{};  // status.brokerSets, from the release's own operator
   std::int64_t now_ms = 0;
 };
 
 struct UpgradeInput {
   const nlohmann::json& spec;
-  const nlohmann::json& values;  // the next ones, without managedUpgrade
+  const nlohmann::json& values;  // the next values, without managedUpgrade
   const Release& installed;
-  const Rollout* rollout = nullptr;  // null: the release is uninstalled
-  bool has_run = true;               // false: another version only corrects the first spec
+  const Rollout* rollout = nullptr;  // null if the release is uninstalled
+  bool has_run = true;               // if false, a new version only corrects the first spec
   UpgradeObservation seen{};
 };
 
@@ -41,13 +41,13 @@ struct UpgradePlan {
     kReversible,  // all sets run the new version, at the old feature level
   };
   Phase phase = Phase::kNone;
-  nlohmann::json value{};   // of managedUpgrade; null: none
-  nlohmann::json status{};  // of status.upgrade; null: none
+  nlohmann::json value{};   // the value of managedUpgrade, or null
+  nlohmann::json status{};  // the value of status.upgrade, or null
   std::string message{};
   bool holds_sets = false;
 };
 
-// An error refuses a rollback that the data no longer allows.
+// Fails if the spec requests a rollback that the data's feature level does not allow.
 Result<UpgradePlan> plan_upgrade(const UpgradeInput& input);
 
 // Adds what the upgrade waits for to the condition Reconciled.

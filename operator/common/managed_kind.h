@@ -49,14 +49,14 @@ class ManagedKind {
     bool settled = true;       // if false, the resource is reconciled again soon
     std::string unfinished{};  // what a move between broker sets waits for
   };
-  // The broker sets that a resource is about.
+  // The broker sets to which a resource applies.
   struct Scope {
     Names sets{};           // the spec is applied to these now
-    Names listed{};         // those that belong into status.brokerSets
+    Names listed{};         // the sets to list in status.brokerSets
     bool is_new = true;     // whether put() may create it on a set that lacks it
     std::string refusal{};  // why the spec cannot be met
-    std::string problem{};  // what keeps the sets from being chosen now
-    std::string moves{};    // for a dry run: what look_after() would begin
+    std::string problem{};  // why the sets cannot be chosen now
+    std::string moves{};    // for a dry run: the moves that look_after() would start
     std::string warning{};  // posted as an Event when the spec is applied
     nlohmann::json more = nlohmann::json::object();  // additional status fields
   };
@@ -81,7 +81,7 @@ class ManagedKind {
     return {};
   }
 
-  // `is_established`: the resource has created or adopted it on all of its sets before.
+  // `is_established` is true if the resource has already created or adopted it on all of its sets.
   virtual Scope scope(const CustomResource& /*resource*/, const std::string& /*name*/,
                       const std::vector<BrokerSet>& sets, bool /*is_established*/) {
     Scope all;

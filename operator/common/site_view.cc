@@ -86,7 +86,7 @@ SiteView judge_site(std::string name, std::vector<client::SiteSet> sets) {
   return site;
 }
 
-// The brokers are asked even without siteName, because their pods keep a removed value for longer.
+// Ask the brokers even if siteName is unset, because their pods may still run with a removed value.
 SiteView find_site(client::Connections& connections, const config::OperatorConfig& config) {
   auto sets = client::site_sets(connections, config.namesrv_addr, config.broker_cluster_name);
   if (!sets && config.site_name.empty()) return {};

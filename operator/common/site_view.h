@@ -36,7 +36,7 @@ struct SiteView {
   const char* idle_reason() const { return role == SiteRole::kUnknown ? "SiteUnknown" : "Standby"; }
   std::string why_idle() const;
 
-  // The member that knows most about the set, normally its front. Null if none reports.
+  // Returns the best-informed member of the set, normally its front, or null if none reports.
   const protocol::SiteMember* speaker(const std::string& set) const;
   // When the roles last changed, or 0 if they never have.
   std::int64_t changed_ms() const;

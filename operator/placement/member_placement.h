@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the placement of its members means for a broker set. Pure.
+// Evaluates how a broker set's members are spread over nodes and zones. Pure.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -17,7 +17,7 @@ struct Colocation {
   kube::Majority majority{};
 };
 
-// A majority of the voters in one node or zone, where there are enough of them to avoid that.
+// Finds a node or zone with a majority of the voters, if there are enough others to avoid that.
 std::optional<Colocation> find_colocation(const membership_client::SetState& set,
                                           const PodMap& map);
 

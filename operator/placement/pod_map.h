@@ -21,24 +21,24 @@ struct BrokerPod {
 
 struct PodMap {
   std::map<std::string, BrokerPod, std::less<>> brokers{};  // by pod name
-  std::vector<kube::Node> nodes{};                          // empty without the right to list them
-  // The nodes that brokers may use. Without that right: the most that the pods of the namespace
-  // have used at once.
+  std::vector<kube::Node> nodes{};                          // empty if nodes may not be listed
+  // The number of nodes that brokers may use. If nodes may not be listed, the most nodes that the
+  // namespace's pods have used at once.
   std::size_t node_count = 0;
 
-  // By a member's address, which begins with the name of its pod. Null: no such pod.
+  // Finds a pod by a member's address, which begins with the pod's name. Null if there is none.
   const BrokerPod* pod_at(const std::string& address) const;
   std::string zone_of(const std::string& node) const;
 };
 
 std::string pod_name_at(const std::string& address);
 
-// Same thread as its client, which outlives it.
+// Use only on the thread of the client, which must outlive this.
 class PodMapReader {
  public:
   PodMapReader(kube::ApiClient& client, std::string name_space, std::string release);
 
-  // Without pods if they cannot be listed.
+  // The result has no pods if they cannot be listed.
   PodMap read(std::size_t earlier_node_count, const std::stop_token& stop);
 
  private:
@@ -46,7 +46,7 @@ class PodMapReader {
   const std::string name_space_, release_;
   std::vector<kube::Node> nodes_;
   std::size_t nodes_in_use_ = 0;
-  std::int64_t listed_us_ = 0;  // 0: never
+  std::int64_t listed_us_ = 0;  // 0 if never listed
 };
 
 }  // namespace gantry::ops

@@ -13,8 +13,8 @@
 
 namespace gantry::ops {
 
-// `known` with what the spec asks for. What it cannot name stays as it is, and fields that it lacks
-// have the defaults of the CustomResourceDefinition.
+// Returns `known` with the spec applied. Settings that a spec cannot express are kept, and omitted
+// fields get the defaults of the CustomResourceDefinition.
 protocol::SubscriptionGroupConfig wanted_group(const protocol::SubscriptionGroupConfig* known,
                                                const std::string& name, const nlohmann::json& spec);
 

@@ -96,7 +96,7 @@ NewSets::Extended NewSets::extend(const std::vector<BrokerSet>& sets, client::To
       continue;
     }
     const auto left = extend_topics(set.name, placer, claimed);
-    // Quotas come last, because a low one could refuse the topics and groups.
+    // Copy quotas last, because a low one could reject the topics and groups.
     const auto done =
         left ? client::copy_quotas({connections_, model->leader}, {connections_, set.leader})
              : std::unexpected(left.error());

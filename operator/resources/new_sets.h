@@ -27,7 +27,7 @@ class NewSets {
   std::vector<BrokerSet> admit(std::vector<BrokerSet> sets);
 
   struct Extended {
-    bool is_complete = true;             // if not, the caller should try again soon
+    bool is_complete = true;             // if false, the caller should retry soon
     std::vector<std::string> remarks{};  // about topics that stay where they are
   };
   // Lets the topics that are not `claimed` join the new sets, and copies the quotas. `sets` is the
@@ -43,7 +43,7 @@ class NewSets {
 
   client::Connections& connections_;
   Names equipped_;
-  Names caught_up_;  // new sets whose own topics have got the groups' offsets
+  Names caught_up_;  // new sets whose existing topics have received the groups' offsets
 };
 
 }  // namespace gantry::ops

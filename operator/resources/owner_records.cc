@@ -98,8 +98,9 @@ const Owner* OwnerRecords::find(const std::string& name) const {
   return found == owners_.end() ? nullptr : &found->second;
 }
 
-// Sets that were unreachable in turn may have two first owners. The version of a first owner is the
-// negative time, so the earlier one counts. That of a transfer is the time, so the later one does.
+// Sets that were unreachable in turn may record different first owners. A first owner's version is
+// the negated time, so the earlier one wins. A transfer's version is the time, so the later one
+// wins.
 void OwnerRecords::assign(const std::string& name, const CustomResource& resource,
                           Owner::State state) {
   const std::int64_t now_us = 1000 * system_clock().wall_ms();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which resource owns each topic, group or user. Every broker set stores all records, so they are
-// part of its backups (docs/internals/adr/0013-the-operator-compares-and-has-no-finalizers.md). One
-// thread.
+// Records which resource owns each topic, group or user. Every broker set stores all records, so
+// its backups include them
+// (docs/internals/adr/0013-the-operator-compares-and-has-no-finalizers.md). Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +18,16 @@ namespace gantry::ops {
 struct Owner {
   enum class State : std::uint8_t {
     kPending,  // the resource has begun to create or adopt it
-    kDelete,   // it has succeeded, and had this deletionPolicy when it was last seen
+    kDelete,   // the resource owns it, and had this deletionPolicy when last seen
     kRetain,
     kReleased,  // the resource is gone, and its namespace keeps the name
-    kDeleted,   // the same, and the operator has deleted or disabled what it owned
+    kDeleted,   // like kReleased, and the operator has deleted or disabled what it owned
     kDisabled,
   };
   std::string name_space{}, name{}, uid{};
   State state = State::kReleased;
-  std::int64_t version = 0;  // where broker sets differ, the highest counts
-  std::string site{};        // whose Kubernetes cluster has the resource
+  std::int64_t version = 0;  // if broker sets disagree, the highest version wins
+  std::string site{};        // the site whose Kubernetes cluster has the resource
 
   bool has_name_of(const CustomResource& resource) const {
     return name_space == resource.name_space && name == resource.name;
@@ -39,11 +39,11 @@ struct Owner {
 
 class OwnerRecords {
  public:
-  // `kind`: topic, group or user.
+  // `kind` is "topic", "group" or "user".
   explicit OwnerRecords(const std::string& kind);
 
-  // A pass calls clear(), read() for each set, the changes, and write() for each set.
-  // `site` is recorded with the owners that the pass assigns.
+  // A pass calls clear(), then read() for each set, makes its changes, and calls write() for each
+  // set. `site` is recorded with the owners that the pass assigns.
   void clear(std::string site);
   Result<void> read(client::Broker& leader);
   Result<void> write(client::Broker& leader);
@@ -54,7 +54,7 @@ class OwnerRecords {
   void release(const std::string& name, Owner::State state);
   // The names that were deleted or disabled while this set was not part of the cluster.
   std::set<std::string> missed_by(const std::string& leader) const;
-  // Forgets the oldest names that are not in use, beyond a fixed number.
+  // Keeps a fixed number of unused names, and forgets the oldest ones beyond it.
   void limit_unused(const std::function<bool(const std::string&)>& is_in_use);
 
  private:

@@ -18,7 +18,7 @@ ResourceCopies::ResourceCopies(const kube::ServiceAccount& account, const kube::
         kube::ApiClient(account, operator_api_options()), kind, name_space, changed, options));
   };
   follow(own);
-  // The permission for another namespace arrives with its first resource.
+  // Retry often, because access to another namespace is granted when its first resource appears.
   options.pauses.delay_max = std::chrono::seconds(5);
   for (const std::string& other : others) {
     if (other != own) follow(other);
@@ -41,7 +41,7 @@ kube::CopyView ResourceCopies::view() const {
   kube::CopyView all = copies_.front()->view();
   for (const auto& copy : copies_ | std::views::drop(1)) {
     const kube::CopyView other = copy->view();
-    // Until then, a younger resource could take the name of an older one.
+    // Wait for all namespaces, or a newer resource could take the name of an older one.
     all.complete = all.complete && (other.complete || !other.obstacle.empty());
     for (const auto& [name, object] : other.objects) {
       all.objects[object->name_space + "/" + name] = object;

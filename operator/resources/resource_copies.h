@@ -24,12 +24,12 @@ class ResourceCopies {
   void stop();
 
   // Resources of other namespaces have the key NAMESPACE/NAME. A namespace that the operator may
-  // not read counts as empty. Any thread.
+  // not read counts as empty. Thread-safe.
   kube::CopyView view() const;
   std::vector<std::shared_ptr<const kube::Object>> take_deleted();
 
  private:
-  std::vector<std::unique_ptr<kube::ObjectCopy>> copies_;  // the own namespace first
+  std::vector<std::unique_ptr<kube::ObjectCopy>> copies_;  // the operator's namespace is first
 };
 
 }  // namespace gantry::ops

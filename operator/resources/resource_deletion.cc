@@ -12,7 +12,7 @@ namespace gantry::ops {
 namespace {
 
 constexpr Logger kLog("operator");
-// Longer than the permission for a namespace takes to arrive, or an API server to start.
+// Longer than it takes to grant access to a namespace, or to start an API server.
 constexpr std::int64_t kForbiddenForGoodUs = 60'000'000;
 
 }  // namespace
@@ -75,7 +75,7 @@ void ResourceReconciler::clean_up(std::span<const Claim> all, const ClusterView&
       [&](const std::string& name) { return !claims_to(name).empty() || exists(name); });
 }
 
-// The permission to read a namespace ends with its last resource.
+// Access to a namespace is revoked with its last resource, so a lasting 403 counts as a deletion.
 bool ResourceReconciler::has_vanished(const Owner& owner, const std::stop_token& stop) {
   if (!kube::is_object_name(owner.name_space) || !kube::is_object_name(owner.name)) return false;
   const auto resource =
@@ -96,7 +96,7 @@ void ResourceReconciler::repeat_missed_deletions() {
   for (const BrokerSet& set : sets_) {
     if (!set.leader.empty()) missed[set.name] = owners_.missed_by(set.leader);
   }
-  // Somebody has created it again, so the returning set may have new messages.
+  // The name has been recreated, so the returning set may have new messages.
   const auto is_in_use = [&](const std::string& name) {
     return std::ranges::any_of(missed, [&](const auto& other) {
       return !other.second.contains(name) &&
@@ -136,7 +136,7 @@ bool ResourceReconciler::disable(const std::string& name) {
   return done;
 }
 
-// False: not everywhere yet.
+// Returns true once the name is deleted on all broker sets.
 bool ResourceReconciler::remove(const std::string& name, const ClusterView& cluster) {
   bool done = !cluster.sets.empty();
   for (const BrokerSet& set : sets_) {

@@ -13,11 +13,11 @@ namespace gantry::ops {
 
 class ResourceQuotas {
  public:
-  // `kind`: "user", "topic" or "group".
+  // `kind` is "user", "topic" or "group".
   explicit ResourceQuotas(std::string kind) : kind_(std::move(kind)) {}
 
-  void forget() { known_.clear(); }  // before each pass
-  // Also false if the broker set does not say.
+  void forget() { known_.clear(); }  // call before each pass
+  // Also returns false if the broker set's quotas cannot be read.
   bool is_as_specified(client::Broker& leader, const std::string& set, const std::string& name,
                        const nlohmann::json& spec);
   Result<void> put(client::Broker& leader, const std::string& name,

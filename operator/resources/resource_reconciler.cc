@@ -318,7 +318,7 @@ ResourceReconciler::Judgement ResourceReconciler::bring_about(const Claim& claim
       continue;
     }
     const bool missing = finding.is == Finding::Is::kMissing;
-    if (missing && !scope.is_new) continue;  // deleted a moment ago; it has to join
+    if (missing && !scope.is_new) continue;  // it was just deleted, and must join this set again
     const std::string how = set.name + ": " + (missing ? "missing" : finding.text);
     add(would, how);
     if (was_ready && was_there(resource, set.name)) add(drift, how);

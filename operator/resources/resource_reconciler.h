@@ -40,7 +40,7 @@ struct ClusterView {
   // The annotation gantry.dev/transfer, which passes the right to manage a topic, group or user to
   // another Kubernetes namespace. Entries are KIND/NAME=NAMESPACE, separated by commas or spaces.
   std::string transfers{};
-  SiteView site{};  // unless it is active, `sets` is empty
+  SiteView site{};  // if the site is not active, `sets` is empty
 
   // Whether this cluster handles the resource. A resource that fits several clusters goes to the
   // alphabetically first, so that this error is reported only once.
@@ -89,7 +89,7 @@ class ResourceReconciler {
   };
   std::string name_of(const CustomResource& resource) const;
   std::vector<Claim> claims(const kube::CopyView& resources, const ClusterView& cluster) const;
-  // Says in each status that this site's operator does not act.
+  // Reports in each resource's status that this site's operator is inactive.
   void stand_by(std::span<const Claim> all, const SiteView& site, const std::stop_token& stop);
   // Keeps the password of a user that the other site's operator has managed so far.
   Result<void> inherit(const Claim& claim, const ClusterView& cluster);
@@ -138,7 +138,7 @@ class ResourceReconciler {
   // The broker sets that already know which resource owns each topic, group or user. A set that is
   // missing here is new, and has yet to be told.
   std::vector<BrokerSet> checked_sets_;
-  Names undefined_fields_;  // of the status; they are left out until the time below
+  Names undefined_fields_;  // status fields that are omitted until the time below
   std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;
 };

@@ -16,10 +16,10 @@ using Json = nlohmann::json;
 using protocol::TopicConfig;
 
 constexpr const char* kMessageType = "message.type";
-constexpr const char* kNormal = "NORMAL";  // also without that attribute
+constexpr const char* kNormal = "NORMAL";  // the default if the attribute is missing
 constexpr std::int32_t kQueues = 8;
 
-// A topic that has more queues than that hides none of them.
+// Returns the smallest queue count that keeps all of the topic's queues visible.
 std::int32_t queues_of(const TopicConfig& config) {
   return std::max(config.read_queue_nums, config.write_queue_nums);
 }
@@ -137,7 +137,7 @@ Result<void> TopicKind::remove(client::Broker& leader, const std::string& name) 
   return leader.delete_topic(name);
 }
 
-// Its route stays at the NameServers until somebody says that it is gone.
+// The NameServers keep a topic's route until it is explicitly deleted.
 Result<void> TopicKind::forget(client::NameServer& names, const std::string& cluster,
                                const std::string& name) {
   return names.delete_topic(name, cluster);

@@ -11,10 +11,10 @@
 
 namespace gantry::ops {
 
-// What the spec asks for; fields that it lacks have the defaults of the CustomResourceDefinition.
+// Builds the topic from the spec. Omitted fields get the defaults of the CustomResourceDefinition.
 protocol::TopicConfig wanted_topic(const std::string& name, const nlohmann::json& spec);
 
-// `known`: null without such a topic. Its placement, and the permission of that, are no difference.
+// `known` is null if the topic is missing. Ignores its placement, and the permission that implies.
 Finding compare_topic(const protocol::TopicConfig* known, protocol::TopicConfig wanted);
 
 class TopicKind final : public ManagedKind {

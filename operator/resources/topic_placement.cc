@@ -139,7 +139,7 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   if (why.empty()) why = choice.fixed_because;
   if (why.empty() || is_confirmed) {
     const auto found = placer_.why_fixed(name);
-    // An earlier release cannot tell, and no set joins before the upgrade is finalized anyway.
+    // An earlier release cannot report this, and no set joins before the upgrade is finalized.
     if (!found && may_stay && may_roll_back_) {
       choice.sets = fixed;
       return {};
@@ -246,7 +246,7 @@ bool TopicPlacement::watch_others(const Claimed& claimed) {
   for (const std::string& topic : placer_.topics()) {
     const auto claim = claimed.find(topic);
     if (moved_.contains(topic) || (claim != claimed.end() && claim->second.is_left_alone)) continue;
-    // Whoever confirmed the move of a fixed topic also has to end it, or it would stay on more
+    // The user who confirmed a fixed topic's move must also finish it, or it would stay on extra
     // sets.
     const bool opens = claim == claimed.end() && !placer_.sets_in(topic, {kJoining}).empty() &&
                        placer_.why_fixed(topic).value_or("unknown").empty();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps topics on their broker sets: decides where each GantryTopic belongs, takes the steps of its
-// moves, and watches the topics that are moving without a resource. One thread.
+// moves, and watches the topics that are moving without a resource. Not thread-safe.
 #pragma once
 
 #include <map>
@@ -18,7 +18,8 @@ class TopicPlacement {
   TopicPlacement(client::Connections& connections, const Clock& clock)
       : placer_(connections, clock, {.copies_users = false}) {}
 
-  // Begins a pass. `sets` includes those that are draining. `cluster`: the GantryCluster's status.
+  // Begins a pass. `sets` includes those that are draining. `cluster` is the GantryCluster's
+  // status.
   void read(std::vector<BrokerSet> sets, const nlohmann::json& cluster);
   void read_again();
   client::TopicPlacer& placer() { return placer_; }
@@ -28,10 +29,12 @@ class TopicPlacement {
   // Takes the next steps toward the sets that scope() has chosen in this pass.
   ManagedKind::Besides move(const CustomResource& resource, const std::string& topic);
   bool has_judged() const { return has_judged_; }
-  // By draining set, a topic of this pass that is open there, and not yet on all its other sets.
+  // Maps each draining set to a topic of this pass that is open there, but not yet on all its
+  // others.
   const std::map<std::string, std::string>& needing_draining_sets() const { return needing_; }
 
-  // Ends a pass with the topics that move() has not seen. Returns false while one of them joins.
+  // Ends a pass by handling the topics that move() has not seen. Returns false while one is
+  // joining.
   bool watch_others(const Claimed& claimed);
 
  private:
@@ -41,7 +44,7 @@ class TopicPlacement {
     std::string fixed_because{};
   };
   std::vector<TopicOnSet> sets_of(const CustomResource& resource, const std::string& topic) const;
-  // Fails with kUnavailable if the choice has to wait, and otherwise refuses the spec.
+  // Fails with kUnavailable if the choice has to wait. Any other error rejects the spec.
   Result<void> choose(const CustomResource& resource, const protocol::TopicConfig& topic,
                       bool is_established, Choice& choice);
   std::string warning_of_more_queues(const protocol::TopicConfig& topic);
@@ -49,7 +52,7 @@ class TopicPlacement {
   client::TopicPlacer placer_;
   std::vector<BrokerSet> sets_;
   bool may_roll_back_ = false;  // to a release whose operator puts every topic on all sets
-  std::map<std::string, std::int64_t> queues_;  // by set: those that are or will be writable
+  std::map<std::string, std::int64_t> queues_;  // by set: current and future writable queues
   std::map<std::string, Names> chosen_;         // by topic, in this pass
   Names moved_;                                 // in this pass
   std::map<std::string, std::string> needing_;

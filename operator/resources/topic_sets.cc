@@ -15,7 +15,7 @@
 namespace gantry::ops {
 namespace {
 
-// Lower values are chosen first, so that an earlier choice is kept, or taken up again.
+// Lower values are chosen first, so that an earlier choice is kept or resumed.
 int distance_from_open(const TopicOnSet& set) {
   using enum protocol::Placement;
   if (set.state == kOpen) return 0;

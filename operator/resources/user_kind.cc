@@ -42,7 +42,7 @@ Result<access::User> wanted_user(const std::string& name, const Json& spec) {
   return user;
 }
 
-// Those that allow go first, so that nothing is allowed in between that was denied before.
+// Deletes allow rules first, so that nothing that was denied becomes allowed in between.
 Result<void> delete_other_rules(client::Broker& leader, const access::User& known,
                                 const access::User& wanted) {
   const std::string subject = access::info_of(known).subject;
@@ -155,7 +155,7 @@ Finding UserKind::compare(const std::string& set, const std::string& name, const
   return {};
 }
 
-// New rules come before old ones go: a client keeps all that both allow.
+// Adds new rules before deleting old ones, so clients never lose access that both allow.
 Result<void> UserKind::put(client::Broker& leader, const std::string& set, const std::string& name,
                            const Json& spec) {
   const auto wanted = GANTRY_TRY(wanted_user(name, spec));
@@ -174,7 +174,7 @@ Result<void> UserKind::disable(client::Broker& leader, const std::string& set,
   return leader.update_user({name, known->password, "Normal", "disable"});
 }
 
-// An administrator may have made it a super user.
+// Keeps a user that an administrator has made a super user.
 Result<void> UserKind::remove(client::Broker& leader, const std::string& name) {
   for (const auto& [set, users] : known_) {
     if (const access::User* user = find(set, name); user != nullptr && user->is_super) return {};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // GantryUser: a user with its rules on every broker set. Its password is in the Secret
-// NAME-gantry-user, which is made if it is missing. The resource cannot choose that name, so nobody
+// NAME-gantry-user, which is created if missing. The resource cannot choose that name, so nobody
 // can make the operator read other Secrets.
 #pragma once
 
@@ -15,7 +15,7 @@ namespace gantry::ops {
 
 class UserKind final : public ManagedKind {
  public:
-  // `secured`: the cluster has access control.
+  // `secured` is true if the cluster has access control.
   UserKind(kube::ApiClient& client, bool secured) : client_(client), secured_(secured) {}
 
   const kube::ObjectKind& object() const override;

@@ -16,7 +16,7 @@ void list_finding(std::string& list, const std::string& set, const std::string& 
   list += fmt::format("{}{}: {}", list.empty() ? "" : "; ", set, finding);
 }
 
-// The members that have a copy, and those that should.
+// Returns how many members have a copy, and how many should have one.
 std::pair<std::int64_t, std::int64_t> count_copies(const SiteView& site, const std::string& name) {
   const auto set = std::ranges::find(site.sets, name, &client::SiteSet::name);
   if (set == site.sets.end()) return {0, 0};
@@ -92,7 +92,7 @@ void add_site_fields(const SiteView& site, const std::vector<std::string>& sets,
     own["era"] = first->era;
     if (!first->primary_site.empty()) own["primary"] = first->primary_site;
   }
-  std::int64_t lag_ms = 0, lag_bytes = 0;  // -1 unless all sets know theirs
+  std::int64_t lag_ms = 0, lag_bytes = 0;  // -1 unless all sets report their lag
   for (const std::string& set : sets) {
     const protocol::SiteMember* const speaker = site.speaker(set);
     const std::int64_t ms = speaker == nullptr ? -1 : speaker->lag_ms;

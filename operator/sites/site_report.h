@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a GantryCluster shows of its site. Pure. `sets` names the release's broker sets.
+// The site's part of a GantryCluster's status. Pure. `sets` names the release's broker sets.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -16,7 +16,7 @@ std::vector<Condition> standby_conditions(const SiteView& site,
                                           const std::vector<std::string>& sets);
 nlohmann::json standby_summary(const SiteView& site, const std::vector<std::string>& sets);
 
-// SiteLinkFailing.
+// Returns the SiteLinkFailing condition.
 Condition link_condition(const SiteView& site, const std::vector<std::string>& sets);
 // Adds `site` to the status, and the state and era to each of its `brokerSets`.
 void add_site_fields(const SiteView& site, const std::vector<std::string>& sets,

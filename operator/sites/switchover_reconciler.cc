@@ -64,7 +64,7 @@ Json starting_points(const client::SiteProgress& progress) {
   return sets;
 }
 
-// The brokers' advice names the flags of the CLI.
+// The brokers' messages name CLI flags. Replaces those with the spec's fields.
 std::string with_spec_fields(std::string text) {
   using Words = std::pair<std::string_view, std::string_view>;
   for (const auto& [flag, field] : {Words("--accept-loss", "spec.acceptLoss"),
@@ -100,7 +100,7 @@ bool SwitchoverReconciler::pass(const kube::CopyView& resources, const ClusterVi
   for (const auto& [name, object] : resources.objects) {
     if (!is_open(parse_custom_resource(*object))) continue;
     settled = false;
-    const auto stored = switchovers_.get(name, stop);  // the copy may lack the last step
+    const auto stored = switchovers_.get(name, stop);  // the cached copy may lack the last step
     if (!stored) continue;
     const auto resource = parse_custom_resource(*stored);
     if (!is_open(resource)) continue;
@@ -143,7 +143,7 @@ std::optional<SwitchoverReconciler::Step> SwitchoverReconciler::screen(
       fmt::format("spec.fromEra is {}, and {} is in era {} with the primary {}", *from_era, set,
                   speaker->era, speaker->primary_site);
   if (speaker->era > *from_era) return Step{kPhaseSkipped, found + ", so nothing was changed"};
-  // A former primary may have yet to hear of the promotion.
+  // A former primary may not have learned of the promotion yet.
   return Step{rejoins && speaker->era < *from_era ? kPhasePending : kPhaseFailed, found};
 }
 

@@ -32,7 +32,7 @@ class SwitchoverReconciler {
  private:
   struct Step {
     std::string phase, message;
-    nlohmann::json sets{};  // status.brokerSets; null keeps it
+    nlohmann::json sets{};  // status.brokerSets; null leaves it unchanged
   };
 
   Step next_step(const CustomResource& resource, const ClusterView& cluster);
