@@ -305,8 +305,7 @@ ClusterView Reconciler::with_leaving_sets(ClusterView cluster) {
   return cluster;
 }
 
-// A GantryCluster that is only a report is owned by a ConfigMap of the release, and deleted with
-// it.
+// A report-only GantryCluster is owned by a ConfigMap of the release, and is deleted with it.
 kube::ApiResult<kube::Object> Reconciler::create_report(const std::stop_token& stop) {
   Json metadata{{"name", config_.cluster_resource}};
   if (!config_.owner_config_map.empty()) {

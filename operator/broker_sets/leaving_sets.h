@@ -34,8 +34,8 @@ class LeavingSets {
               const std::string& name_space, client::Connections& connections,
               client::NameServer& names, const Clock& clock);
 
-  // Maps each set to a topic that needs it until a replacement opens. No set closes before this
-  // call.
+  // `topics` maps a set to a topic that needs it open until a replacement set is. No set is closed
+  // before the first call.
   void keep_open(std::map<std::string, std::string> topics) { needed_by_ = std::move(topics); }
   // Takes the next steps and returns ScaleInBlocked. If `act` is false, only reports them.
   Condition look_after(bool act, const std::stop_token& stop, const SiteView& site = {});

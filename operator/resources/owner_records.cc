@@ -99,8 +99,7 @@ const Owner* OwnerRecords::find(const std::string& name) const {
 }
 
 // Sets that were unreachable in turn may record different first owners. A first owner's version is
-// the negated time, so the earlier one wins. A transfer's version is the time, so the later one
-// wins.
+// the negated time, so the earlier wins. A transfer's version is the time, so the later wins.
 void OwnerRecords::assign(const std::string& name, const CustomResource& resource,
                           Owner::State state) {
   const std::int64_t now_us = 1000 * system_clock().wall_ms();

@@ -18,8 +18,7 @@ class TopicPlacement {
   TopicPlacement(client::Connections& connections, const Clock& clock)
       : placer_(connections, clock, {.copies_users = false}) {}
 
-  // Begins a pass. `sets` includes those that are draining. `cluster` is the GantryCluster's
-  // status.
+  // Begins a pass. `sets` includes the draining ones. `cluster` is the GantryCluster's status.
   void read(std::vector<BrokerSet> sets, const nlohmann::json& cluster);
   void read_again();
   client::TopicPlacer& placer() { return placer_; }
@@ -29,12 +28,10 @@ class TopicPlacement {
   // Takes the next steps toward the sets that scope() has chosen in this pass.
   ManagedKind::Besides move(const CustomResource& resource, const std::string& topic);
   bool has_judged() const { return has_judged_; }
-  // Maps each draining set to a topic of this pass that is open there, but not yet on all its
-  // others.
+  // Maps a draining set to a topic of this pass that is open there, but not on all its other sets.
   const std::map<std::string, std::string>& needing_draining_sets() const { return needing_; }
 
-  // Ends a pass by handling the topics that move() has not seen. Returns false while one is
-  // joining.
+  // Ends a pass by handling the topics that move() has not seen. Returns false while one joins.
   bool watch_others(const Claimed& claimed);
 
  private:
