@@ -59,7 +59,7 @@ std::optional<std::chrono::seconds> parse_retry_after(const std::string& text) {
   return std::chrono::seconds(std::min<std::int64_t>(seconds, 3600));
 }
 
-// Takes the body as it arrives, until it is too large or late.
+// Collects a response body as it arrives, up to a size limit and a deadline.
 class Body {
  public:
   Body(const Clock& clock, std::size_t bytes_max, milliseconds timeout)
@@ -125,7 +125,7 @@ ApiResult<void> ApiClient::stream(const ApiRequest& request, milliseconds silenc
   return {};
 }
 
-// A token that has just been replaced is refused at most once.
+// After a 401, rereads the token and retries once, because the token may just have been rotated.
 ApiResult<ApiClient::Answer> ApiClient::attempt_with_fresh_token(const ApiRequest& request,
                                                                  const Reception& reception) {
   auto answer = attempt(request, reception);
@@ -217,7 +217,7 @@ milliseconds ApiClient::pause_left() const {
   return milliseconds(std::max<std::int64_t>(0, (left_us + 999) / 1000));
 }
 
-// False: `stop` came first.
+// Returns false if `stop` is requested first.
 bool ApiClient::pause(milliseconds delay, const std::stop_token& stop) {
   if (stop.stop_requested()) return false;
   if (delay.count() == 0) return true;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests to the Kubernetes API from inside a cluster: HTTPS with the service account's token and
-// certificate authority, timeouts, and further attempts after failures that pass. Each attempt is a
-// connection of its own and reads the certificate authority again, so that a rotation needs no
-// restart.
+// An in-cluster client of the Kubernetes API: HTTPS with the service account's token and CA,
+// timeouts, and retries after transient failures. Each attempt opens a new connection and rereads
+// the CA, so that a rotation needs no restart.
 //
-// Blocks, so it must not be used on a shard. Belongs to one thread, which must have a name. Objects
-// are requested by path and returned as text; pods.h and its siblings know their form.
+// Blocking, so it must not be used on a shard. Belongs to one thread, which must have a name.
+// Objects are requested by path and returned as text; pods.h and similar headers parse them.
 #pragma once
 
 #include <chrono>
@@ -28,20 +27,20 @@ namespace gantry::kube {
 struct ApiRequest {
   std::string method = "GET";
   std::string path;            // with its query, escaped
-  std::string body{};          // empty: none
+  std::string body{};          // empty if there is no body
   std::string content_type{};  // of the body
 
-  // Carrying it out twice is the same as once.
+  // Whether the request is idempotent.
   bool repeatable() const { return method != "POST"; }
 };
 
 struct ApiClientOptions {
   std::chrono::milliseconds connect_timeout{2000};
-  std::chrono::milliseconds answer_timeout{5000};  // for the whole answer
+  std::chrono::milliseconds answer_timeout{5000};  // for the whole response
   std::size_t body_bytes_max = 4UL << 20;
   std::string user_agent = "gantry";
   RetryPolicy retry{};
-  // To act as another user, who is in that group. Empty: as the service account.
+  // The user and group to impersonate. If empty, the client acts as the service account.
   std::string as_user{}, as_group{};
 };
 
@@ -49,7 +48,7 @@ struct ApiClientOptions {
 struct Attempt {
   std::string_view method;
   std::string_view code;
-  bool answered = false;  // the server has given any answer
+  bool answered = false;  // the server has responded, with any status
 };
 
 class ApiClient {
@@ -59,12 +58,12 @@ class ApiClient {
   // Called after each attempt, on the caller's thread.
   void observe(std::function<void(const Attempt&)> observer) { observer_ = std::move(observer); }
 
-  // The body of the 2xx answer. `stop` ends pauses between attempts, not an attempt. A server that
-  // has asked for a pause is left alone by all requests until that is over.
+  // Returns the body of the 2xx response. `stop` interrupts the pauses between attempts, but not an
+  // attempt. If the server asks for a pause, all requests wait until it is over.
   ApiResult<std::string> call(const ApiRequest& request, const std::stop_token& stop = {});
 
-  // A 2xx answer that goes on for long: `take` gets it piece by piece, until it ends, `take` says
-  // false, or `stop` comes. An error after a silence of `silence_max`. Is not tried again.
+  // Streams a long-running 2xx response to `take` in pieces, until it ends, `take` returns false,
+  // or `stop` is requested. Fails if nothing arrives for `silence_max`. Does not retry.
   using Take = std::function<bool(std::string_view piece)>;
   ApiResult<void> stream(const ApiRequest& request, std::chrono::milliseconds silence_max,
                          const Take& take, const std::stop_token& stop);
@@ -74,7 +73,7 @@ class ApiClient {
     int status = 0;
     std::string body;
   };
-  // How an answer is taken. Without `take` it is kept, and must have come after answer_timeout.
+  // How a response is received. Without `take`, it is buffered and must end within answer_timeout.
   struct Reception {
     const Take* take = nullptr;
     std::chrono::milliseconds silence_max;
@@ -93,7 +92,7 @@ class ApiClient {
   TokenFile token_;
   std::function<void(const Attempt&)> observer_;
   std::minstd_rand random_{std::random_device{}()};
-  std::int64_t left_alone_until_us_ = 0;  // steady
+  std::int64_t left_alone_until_us_ = 0;  // steady clock
 };
 
 }  // namespace gantry::kube

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Why a request to the Kubernetes API has no result. Plain values.
+// The errors of requests to the Kubernetes API. Plain values.
 #pragma once
 
 #include <chrono>
@@ -16,26 +16,26 @@ inline constexpr int kHttpConflict = 409;
 inline constexpr int kHttpGone = 410;
 
 enum class Failure : std::uint8_t {
-  kCredentials,  // no readable token or certificate of the service account; nothing was sent
-  kTls,          // the API server is not the one the service account trusts
+  kCredentials,  // the service account's token or certificate is unreadable; nothing was sent
+  kTls,          // the service account's CA does not verify the API server
   kConnect,      // no connection; nothing was sent
-  kAnswer,       // no complete answer: the request may have been carried out
-  kStatus,       // an answer other than 2xx
-  kMalformed,    // an answer that is not what the path returns
-  kStopped,      // the caller gave up
+  kAnswer,       // no complete response; the request may have taken effect
+  kStatus,       // a status other than 2xx
+  kMalformed,    // the response does not have the expected form
+  kStopped,      // the caller requested a stop
 };
 
 std::string_view to_string(Failure failure);
 
-// What a `Status` object of the API says; fields it lacks are empty.
+// The contents of the API's `Status` object. Missing fields are empty.
 struct Status {
   std::string reason{};   // e.g. NotFound, Forbidden, Conflict
-  std::string message{};  // for people
+  std::string message{};  // human-readable
   std::optional<std::chrono::seconds> retry_after{};
 };
 
-// Of the body of an answer. Tolerant: a body that is no Status gives an empty one, with the
-// beginning of the text as its message.
+// Parses a response body. If the body is not a Status, the result has only a message, which is the
+// beginning of the body.
 Status parse_status(std::string_view body);
 
 struct ApiError {
@@ -43,10 +43,10 @@ struct ApiError {
   std::string method{};  // GET, PATCH
   std::string path{};
   int http_status = 0;  // kStatus only
-  Status status{};      // kStatus: what the server says; otherwise `message` is the cause
+  Status status{};      // for kStatus, the server's Status; otherwise `message` is the cause
 
   bool is_status(int code) const { return failure == Failure::kStatus && http_status == code; }
-  // The object is not the one that the request meant: another version or another uid.
+  // Whether the object has another version or uid than the request expected.
   bool is_conflict() const { return is_status(kHttpConflict) || is_status(422); }
 
   // "GET /api/v1/…: 403 Forbidden: pods "a" is forbidden: …"

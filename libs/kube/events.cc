@@ -16,7 +16,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// What newer API servers take.
+// The limits of newer API servers.
 constexpr std::size_t kMessageMax = 1024;
 constexpr std::size_t kEventNameMax = 253;
 
@@ -31,7 +31,7 @@ std::uint64_t hash_of(std::initializer_list<std::string_view> parts) {
   return hash;
 }
 
-// At the begin of a character, so that UTF-8 stays UTF-8.
+// Truncates at a character boundary, so that the result is valid UTF-8.
 std::string_view cut(std::string_view text, std::size_t bytes_max) {
   if (text.size() <= bytes_max) return text;
   std::size_t end = bytes_max;
@@ -39,7 +39,7 @@ std::string_view cut(std::string_view text, std::size_t bytes_max) {
   return text.substr(0, end);
 }
 
-// Messages quote what other servers say, which may be any bytes.
+// Messages quote other servers, so they may not be valid UTF-8.
 std::string json_text(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
@@ -139,8 +139,8 @@ ApiResult<Events::Posted> Events::post(const ObjectReference& about, const Event
     return Posted::kCreated;
   }
   if (!created.error().is_status(kHttpConflict)) return std::unexpected(created.error());
-  // Of an earlier life of this program. What it has counted comes with the answer to a patch, so
-  // that no right to read Events is needed.
+  // An earlier run of this program created the Event. Get its count from the response to a patch,
+  // so that no permission to read Events is needed.
   const auto before = GANTRY_TRY(patch(name, event_patch(event, std::nullopt, now_ms), stop));
   return count(name, event, before + 1, now_ms, stop);
 }

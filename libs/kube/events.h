@@ -18,7 +18,7 @@ namespace gantry::kube {
 enum class EventType : std::uint8_t { kNormal, kWarning };
 std::string_view to_string(EventType type);  // "Normal", "Warning"
 
-// What events are about; `kubectl describe` shows those that name its uid.
+// The object that an Event is about. `kubectl describe` shows the Events that name its uid.
 struct ObjectReference {
   std::string name{};
   std::string name_space{};
@@ -27,7 +27,7 @@ struct ObjectReference {
   std::string kind = "Pod";
 };
 
-// The program that says it, and its pod.
+// The program that reports an Event, and its pod.
 struct Reporter {
   std::string component{};
   std::string pod{};
@@ -36,34 +36,34 @@ struct Reporter {
 struct Event {
   EventType type = EventType::kNormal;
   std::string reason{};   // UpperCamelCase, for programs
-  std::string message{};  // for people; truncated to 1 KiB
+  std::string message{};  // human-readable; truncated to 1 KiB
 };
 
 // Equal for the same object (by uid), type and reason, so that a program continues the count after
 // a restart.
 std::string event_name(const ObjectReference& about, const Event& event);
 
-// The object that says that something has happened for the first time.
+// Builds the Event for the first occurrence.
 std::string event_json(const ObjectReference& about, const Event& event, const Reporter& reporter,
                        std::int64_t now_ms);
 
-// A merge patch that says that it has happened again; without a count that is left as it is.
+// Builds the merge patch for a repeated occurrence. Without `count`, the count is left unchanged.
 std::string event_patch(const Event& event, std::optional<std::int64_t> count, std::int64_t now_ms);
 
-// Of the answer to a patch: how often it has happened. An Event of another origin may have none:
-// 1. Errors: not an Event.
+// Returns the count from the response to a patch. An Event from another source may have none, which
+// counts as 1. Fails if `json` is not an Event.
 Result<std::int64_t> parse_event_count(std::string_view json);
 
-// Unix milliseconds as Kubernetes writes times: "2020-01-31T23:59:59Z".
+// Formats Unix milliseconds as a Kubernetes timestamp: "2020-01-31T23:59:59Z".
 std::string kube_time(std::int64_t unix_ms);
 std::optional<std::int64_t> parse_kube_time(const std::string& text);
 
-// Same thread as its client, which outlives it. Names must be object names.
+// Use only on the thread of the client, which must outlive this. Names must be valid object names.
 class Events {
  public:
   enum class Posted : std::uint8_t { kCreated, kCounted };
 
-  // `name_space`: for references that name none.
+  // `name_space` is the default for references that have none.
   Events(ApiClient& client, std::string name_space, Reporter reporter);
 
   // Creates the Event, or increases the count of an existing one. An Event that Kubernetes has
@@ -72,10 +72,10 @@ class Events {
                          const std::stop_token& stop = {});
 
  private:
-  // `name`: the path of the Event.
+  // `name` is the Event's path.
   ApiResult<Posted> count(const std::string& name, const Event& event, std::int64_t times,
                           std::int64_t now_ms, const std::stop_token& stop);
-  // Returns the count after it.
+  // Returns the count after the patch.
   ApiResult<std::int64_t> patch(const std::string& name, const std::string& body,
                                 const std::stop_token& stop);
 

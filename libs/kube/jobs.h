@@ -15,8 +15,8 @@ enum class JobState : std::uint8_t { kRunning, kComplete, kFailed };
 
 JobState job_state(const nlohmann::json& job);
 
-// Why it has failed or does not start: the last output or the state of its newest pod, or else its
-// own condition. Empty if nothing is wrong.
+// Returns why the Job has failed or does not start: its newest pod's last output or state, or else
+// the Job's own condition. Empty if nothing is wrong.
 std::string job_problem(ApiClient& client, const nlohmann::json& job,
                         const std::stop_token& stop = {});
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state of this pod's own namespace. A Role in that namespace is enough for the right to read
-// it.
+// The state of this pod's own namespace. A Role in that namespace is sufficient to read it.
 #pragma once
 
 #include <stop_token>
@@ -10,7 +9,7 @@
 
 namespace gantry::kube {
 
-// Whether it is being deleted. Kubernetes ends its pods first, and then what made them.
+// Whether the namespace is being deleted. Kubernetes deletes its pods first, then their owners.
 ApiResult<bool> is_ending(ApiClient& client, const std::string& name_space,
                           const std::stop_token& stop = {});
 

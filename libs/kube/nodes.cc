@@ -42,7 +42,7 @@ bool is_selected(const NodeLabels& labels, const Json& pod_spec) {
 
 bool is_tolerated(const Json& taint, const Json& pod_spec) {
   const std::string key = text_at(taint, "/key"), effect = text_at(taint, "/effect");
-  // Kubernetes sets these taints for passing conditions, which `usable` covers.
+  // Kubernetes sets these taints for transient conditions, which `usable` covers.
   if (key.starts_with("node.kubernetes.io/") || effect == "PreferNoSchedule") return true;
   return std::ranges::any_of(array_at(pod_spec, "/tolerations"), [&](const Json& toleration) {
     const auto fits = [&](const char* field, const std::string& value) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The nodes of the cluster, as far as they decide where a pod may run.
+// The cluster's nodes, with the properties that determine where a pod may run.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -13,7 +13,7 @@ namespace gantry::kube {
 
 struct Node {
   std::string name{};
-  std::string zone{};    // empty: it has no zone label
+  std::string zone{};    // empty if it has no zone label
   bool eligible = true;  // the pod's node selector, node affinity and tolerations allow it
   bool usable = true;    // it is ready and not cordoned
 };

@@ -16,7 +16,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Logger kLog("kube");
-// More than the server lets a watch be silent.
+// Added to watch_max, so that the server normally ends a watch before the client times out.
 constexpr milliseconds kGrace{15'000};
 
 }  // namespace
@@ -161,7 +161,7 @@ void ObjectCopy::note(const ApiError& error) {
     news = view_.obstacle != obstacle;
     view_.obstacle = obstacle;
     view_.no_such_kind = no_such_kind;
-    // What was there went with its kind.
+    // Deleting a kind also deletes its objects.
     if (no_such_kind) view_.objects.clear();
   }
   if (no_such_kind) version_.clear();

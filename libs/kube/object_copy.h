@@ -23,9 +23,9 @@
 namespace gantry::kube {
 
 struct CopyView {
-  bool complete = false;      // all objects were there at some time
-  bool no_such_kind = false;  // the API server does not know it (yet)
-  std::string obstacle{};     // why the copy may be behind; empty: it is not
+  bool complete = false;      // a full list has been loaded at least once
+  bool no_such_kind = false;  // the API server does not know the kind (yet)
+  std::string obstacle{};     // why the copy may be stale; empty if it is current
   // By name; by NAMESPACE/NAME in a copy of all namespaces.
   std::map<std::string, std::shared_ptr<const Object>, std::less<>> objects{};
 };
@@ -38,7 +38,7 @@ class ObjectCopy {
     std::chrono::seconds watch_max{120};  // the API server ends a watch after that time
   };
 
-  // `client`: nobody else's. `changed` is called by the thread, after each change of the view.
+  // `client` must not be shared. `changed` runs on the copy's thread after each change of the view.
   ObjectCopy(ApiClient client, ObjectKind kind, const std::string& name_space,
              std::function<void()> changed, Options options);
   ~ObjectCopy() { stop(); }
@@ -49,13 +49,13 @@ class ObjectCopy {
   void request_stop() { thread_.request_stop(); }
   void stop();  // idempotent
   CopyView view() const;
-  // Objects whose deletion was seen since the last call, as they were at the end. One that was
-  // deleted while nobody watched is only missing in the view.
+  // Returns the final state of the objects whose deletion was seen since the last call. An object
+  // that was deleted while no watch was running only disappears from the view.
   std::vector<std::shared_ptr<const Object>> take_deleted();
 
  private:
   void run(const std::stop_token& stop);
-  // Until it has to be listed again.
+  // Follows changes until the objects have to be listed again.
   ApiResult<void> follow(const std::stop_token& stop);
   ApiResult<void> list(const std::stop_token& stop);
   ApiResult<void> watch(const std::stop_token& stop);
@@ -69,7 +69,7 @@ class ObjectCopy {
   const Options options_;
   ApiClient client_;
   Objects objects_;
-  std::string version_;  // how far the copy is; the thread's alone
+  std::string version_;  // the last resourceVersion seen; used only by the thread
   mutable std::mutex mutex_;
   CopyView view_;
   std::vector<std::shared_ptr<const Object>> deleted_;

@@ -16,9 +16,9 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kPageMax = 500, kSmallPage = 50;
-// A list whose next page has expired begins again; so often.
+// A list restarts if its continue token has expired. This limits the attempts.
 constexpr int kListsMax = 5;
-constexpr std::chrono::seconds kWatchGrace{5};  // an API server ends a watch itself
+constexpr std::chrono::seconds kWatchGrace{5};  // the API server should end the watch first
 
 ApiError malformed(const ApiRequest& request, std::string message) {
   return {.failure = Failure::kMalformed,
@@ -27,7 +27,7 @@ ApiError malformed(const ApiRequest& request, std::string message) {
           .status = {.message = std::move(message)}};
 }
 
-// The token of the next page is any text.
+// Percent-encodes `text`. A continue token can contain any character.
 std::string escaped(std::string_view text) {
   constexpr std::string_view kHex = "0123456789ABCDEF";
   std::string out;
@@ -74,7 +74,7 @@ Result<Object> parse_object(std::string_view json) { return to_object(parse_json
 struct Objects::Page {
   std::vector<Object> objects;
   std::string version;
-  std::string next;  // empty: it was the last one
+  std::string next;  // empty on the last page
 };
 
 Objects::Objects(ApiClient& client, const ObjectKind& kind, std::string_view name_space)
@@ -186,7 +186,7 @@ ApiResult<void> Objects::remove_alone(const std::string& name, std::chrono::seco
                                       const std::stop_token& stop) {
   const auto answer = GANTRY_TRY(client_.call(
       {.method = "DELETE", .path = path_ + "/" + name + "?propagationPolicy=Orphan"}, stop));
-  // The object, if it has to be separated from what belongs to it first.
+  // The response is the object itself if its dependents have to be orphaned first.
   const auto left = parse_object(answer);
   if (!left) return {};
   return follow_to_end(name, left->version, patience, stop);

@@ -29,50 +29,50 @@ struct Object {
   std::string name{};
   std::string name_space{};
   std::string uid{};
-  std::string version{};  // metadata.resourceVersion: opaque, only equal or not
-  std::string json{};     // all of it, these included
+  std::string version{};  // metadata.resourceVersion; opaque, compare only for equality
+  std::string json{};     // the whole object, including the fields above
 };
 
-// Errors: no name, uid or version.
+// Fails if the name, uid or version is missing.
 Result<Object> parse_object(std::string_view json);
 Result<Object> to_object(const nlohmann::json& json);
 
 struct ObjectList {
   std::vector<Object> objects{};
-  std::string version{};  // from where a watch goes on
+  std::string version{};  // the version from which to start a watch
 };
 
-// Same thread as its client, which outlives it. Names must be object names.
+// Use only on the thread of the client, which must outlive this. Names must be valid object names.
 class Objects {
  public:
   Objects(ApiClient& client, const ObjectKind& kind, std::string_view name_space);
 
-  // All there are, page by page.
+  // Lists all objects, page by page.
   ApiResult<ObjectList> list(const std::stop_token& stop = {});
-  // Those that match a label selector such as "a=b,c!=d".
+  // Lists the objects that match a label selector such as "a=b,c!=d".
   ApiResult<ObjectList> select(std::string_view labels, const std::stop_token& stop = {});
   // For long lists of large objects: holds only a small page at a time.
   ApiResult<void> for_each(const std::function<void(const Object&)>& take,
                            const std::stop_token& stop = {});
   ApiResult<Object> get(const std::string& name, const std::stop_token& stop = {});
-  // 409: there is one of that name.
+  // Fails with 409 if the name is taken.
   ApiResult<Object> create(const std::string& json, const std::stop_token& stop = {});
-  // 409: it has another resourceVersion than `json` by now.
+  // Fails with 409 if the object's resourceVersion differs from that in `json`.
   ApiResult<Object> replace(const std::string& name, const std::string& json,
                             const std::stop_token& stop = {});
-  // Server-side apply: `json` has every field that `manager` cares for, and wins over others.
+  // Server-side apply. `json` has every field that `manager` owns, and overrides other managers.
   ApiResult<Object> apply(const std::string& name, const std::string& json,
                           std::string_view manager, const std::stop_token& stop = {});
-  // The same for its status, which is a resource of its own.
+  // Like apply(), for the status subresource.
   ApiResult<Object> apply_status(const std::string& name, const std::string& json,
                                  std::string_view manager, const std::stop_token& stop = {});
   // A JSON merge patch. Unlike apply(), it never creates the object.
   ApiResult<Object> merge(const std::string& name, const std::string& json,
                           const std::stop_token& stop = {});
-  // 404: there is none.
+  // Fails with 404 if the object does not exist.
   ApiResult<void> remove(const std::string& name, const std::stop_token& stop = {});
-  // ... but what belongs to it stays, such as the pods of a StatefulSet. Returns when it is gone,
-  // or with an error after `patience`.
+  // Like remove(), but orphans the object's dependents, such as the pods of a StatefulSet. Returns
+  // when the object is gone, or fails after `patience`.
   ApiResult<void> remove_alone(const std::string& name, std::chrono::seconds patience,
                                const std::stop_token& stop = {});
 
@@ -81,7 +81,7 @@ class Objects {
   ApiResult<Page> page(std::string_view labels, int size, const std::string& next,
                        const std::stop_token& stop);
   ApiResult<Object> call(const ApiRequest& request, const std::stop_token& stop);
-  // Until the object, which was there in `version`, is deleted.
+  // Watches the object from `version` until it is deleted.
   ApiResult<void> follow_to_end(const std::string& name, const std::string& version,
                                 std::chrono::seconds patience, const std::stop_token& stop);
 

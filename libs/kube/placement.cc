@@ -9,7 +9,7 @@
 namespace gantry::kube {
 namespace {
 
-// Empty: not known.
+// Returns an empty string if the place is unknown.
 std::string place_of(std::span<const Node> nodes, const std::string& node, Domain domain) {
   if (domain == Domain::kNode) return node;
   const auto found = std::ranges::find(nodes, node, &Node::name);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether the loss of one node or zone takes a majority of a group of pods with it. Pure.
+// Determines whether losing one node or zone would take down a majority of a group of pods. Pure.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ struct Majority {
   std::size_t pods = 0;
 };
 
-// `placed`: the node of each pod that has one, out of `total` pods.
+// `placed` lists the node of each scheduled pod, out of `total` pods.
 std::optional<Majority> find_majority(std::span<const Node> nodes,
                                       std::span<const std::string> placed, std::size_t total,
                                       Domain domain);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Why pods do not start. An empty text means that Kubernetes reports no problem.
+// Explains why pods do not start. An empty result means that Kubernetes reports no problem.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -10,13 +10,13 @@
 
 namespace gantry::kube {
 
-// Of an entry of status.containerStatuses: its image, its configuration, or its last output.
+// For an entry of status.containerStatuses: an image or configuration error, or its last output.
 std::string container_problem(const nlohmann::json& status);
 std::string scheduling_problem(const nlohmann::json& pod);
-// Either of the two.
+// Returns either of the problems above.
 std::string pod_problem(const nlohmann::json& pod);
-// Of a StatefulSet, Deployment or Job: the problem of a pod, or why none can be created. Needs the
-// permission to list pods and Events.
+// For a StatefulSet, Deployment or Job, returns a pod's problem, or why no pod can be created.
+// Needs the permission to list pods and Events.
 std::string workload_problem(ApiClient& client, const nlohmann::json& workload,
                              const std::stop_token& stop);
 

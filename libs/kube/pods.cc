@@ -21,7 +21,7 @@ Error not_a_pod(std::string_view what) {
   return {ErrorCode::kCorrupt, "the response is not a pod: " + std::string(what)};
 }
 
-// Null if the pod has none of this type.
+// Returns null if the pod has no condition of this type.
 Json condition_of(const Json& pod, std::string_view type) {
   const Json conditions =
       pod.value(Json::json_pointer("/status/conditions"), Json(Json::value_t::array));
@@ -34,7 +34,7 @@ Json condition_of(const Json& pod, std::string_view type) {
 std::string why_unschedulable(const Json& pod) {
   const Json scheduled = condition_of(pod, "PodScheduled");
   if (text_at(scheduled, "/reason") != "Unschedulable") return {};
-  // The rest tells which pods the scheduler could not evict.
+  // Drop the rest of the message, which lists the pods that the scheduler could not preempt.
   const std::string message = text_at(scheduled, "/message");
   return message.empty() ? "no reason is given" : message.substr(0, message.find(" preemption:"));
 }

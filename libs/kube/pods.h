@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pods of one namespace, as far as the sidecar reads and changes them.
+// Pods of one namespace, with the fields and operations that the sidecar needs.
 #pragma once
 
 #include <map>
@@ -20,29 +20,29 @@ struct Pod {
   std::map<std::string, std::string> labels{}, annotations{};
   bool deleting = false;        // it has a deletion timestamp
   bool ready = false;           // its condition Ready is true
-  std::string revision{};       // of the StatefulSet that made it; empty: another kind did
-  std::string unschedulable{};  // why no node can take it; empty: that is not the case
-  std::string node{};           // empty: it is not scheduled yet
+  std::string revision{};       // its StatefulSet revision; empty if no StatefulSet created it
+  std::string unschedulable{};  // why it fits on no node; empty if it is schedulable
+  std::string node{};           // empty if it is not scheduled yet
 };
 
-// Only the fields above are looked at. Errors: not a pod.
+// Reads only the fields above. Fails if `json` is not a Pod.
 Result<Pod> parse_pod(std::string_view json);
 
 struct LabelChanges {
-  // Key to its new value; nothing: the key is removed.
+  // Maps each key to its new value. nullopt removes the key.
   std::map<std::string, std::optional<std::string>> labels{}, annotations{};
-  // If not empty, the server answers 409 unless the pod still has this version.
+  // If set, the server responds with 409 unless the pod still has this version.
   std::string if_version{};
 };
 
-// A merge patch that the server refuses (422, or 409) when the pod has another uid: one that took
-// the name of a pod that is gone must not get the labels of that one.
+// Builds a merge patch that the server rejects (422 or 409) if the pod has another uid. A new pod
+// of the same name must not get its predecessor's labels.
 std::string label_patch(std::string_view uid, const LabelChanges& changes);
 
 // A name that Kubernetes accepts for pods and namespaces: lower-case letters, digits, '-' and '.'.
 bool is_object_name(std::string_view text);
 
-// Same thread as its client, which outlives it. Names must be object names.
+// Use only on the thread of the client, which must outlive this. Names must be valid object names.
 class Pods {
  public:
   Pods(ApiClient& client, std::string name_space);
@@ -51,8 +51,8 @@ class Pods {
   // Returns the pod as it is after the change.
   ApiResult<Pod> change_labels(const std::string& name, const std::string& uid,
                                const LabelChanges& changes, const std::stop_token& stop = {});
-  // Begins its deletion, unless a pod of that name has another uid by now. `evict` asks the
-  // PodDisruptionBudget, which answers 429 when the pod has to stay for the moment.
+  // Both start the pod's deletion, unless the pod of that name has another uid. evict() respects
+  // the PodDisruptionBudget, and fails with 429 if the pod has to stay for now.
   ApiResult<void> remove(const std::string& name, const std::string& uid,
                          const std::stop_token& stop = {});
   ApiResult<void> evict(const std::string& name, const std::string& uid,

@@ -18,7 +18,7 @@ bool worth_another_attempt(const ApiError& error, bool repeatable) {
       return repeatable;
     case Failure::kStatus:
       if (error.http_status == 429) return true;
-      // 503 with a pause is refused before it is carried out; the other ones may be half way.
+      // A 503 with Retry-After was not executed. Other server errors may be partly executed.
       if (error.http_status == 503 && error.status.retry_after) return true;
       return repeatable && error.http_status >= 500;
     case Failure::kTls:

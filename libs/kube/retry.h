@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// When a request to the Kubernetes API is sent again.
+// The retry policy for requests to the Kubernetes API.
 #pragma once
 
 #include <chrono>
@@ -11,22 +11,22 @@
 namespace gantry::kube {
 
 struct RetryPolicy {
-  int attempts_max = 4;                        // the first one included
+  int attempts_max = 4;                        // including the first
   std::chrono::milliseconds first_delay{100};  // doubled after each attempt
   std::chrono::milliseconds delay_max{5000};
-  std::chrono::milliseconds retry_after_max{30000};  // what the server may ask for
+  std::chrono::milliseconds retry_after_max{30000};  // caps the server's Retry-After
 };
 
-// The exponential delay after that many failures (1 or more), with `random` from 0 to 1 spreading
-// it over its upper half, so that clients do not come back together.
+// Returns the exponential backoff after `failures` failures (1 or more). `random`, from 0 to 1,
+// adds jitter within the upper half of the delay, so that clients do not retry together.
 std::chrono::milliseconds backoff(const RetryPolicy& policy, int failures, double random);
 
-// How long the server asks to be left alone; zero: it does not.
+// Returns the pause that the server has requested, or zero.
 std::chrono::milliseconds requested_pause(const RetryPolicy& policy, const ApiError& error);
 
-// The pause before the next attempt; nothing: the error is final. `failures` attempts have failed,
-// the last one with `error`. A request that is not repeatable is sent again only when the server
-// certainly has not carried it out.
+// Returns the pause before the next attempt, or nullopt if the error is final. `failures` attempts
+// have failed, the last one with `error`. A request that is not repeatable is retried only if the
+// server has certainly not executed it.
 std::optional<std::chrono::milliseconds> delay_before_retry(const RetryPolicy& policy,
                                                             const ApiError& error, int failures,
                                                             bool repeatable, double random);

@@ -14,7 +14,7 @@ std::optional<std::string> decoded(const nlohmann::json& value) {
   return value.is_string() ? from_base64(value.get_ref<const std::string&>()) : std::nullopt;
 }
 
-// JSON cannot hold other bytes than UTF-8.
+// Encodes the values in base64, because JSON can hold only UTF-8.
 nlohmann::json encoded(const std::map<std::string, std::string>& values) {
   nlohmann::json data = nlohmann::json::object();
   for (const auto& [key, bytes] : values) data[key] = to_base64(bytes);

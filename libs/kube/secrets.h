@@ -15,18 +15,18 @@ struct Secret {
   std::string name_space;
   std::string name;  // an object name
   std::map<std::string, std::string> values{};
-  std::optional<ObjectReference> owner{};  // Kubernetes deletes the Secret with it
+  std::optional<ObjectReference> owner{};  // Kubernetes deletes the Secret with its owner
   std::string version{};                   // its resourceVersion, if it was read
 };
 
-// False: there is one of that name already, which stays as it is. Needs no right but to create.
+// Returns false, and changes nothing, if the name is taken. Needs only the create permission.
 ApiResult<bool> create_secret(ApiClient& client, const Secret& secret);
 
-// Without its owner. 404: there is none.
+// Does not fill in `owner`. Fails with 404 if the Secret does not exist.
 ApiResult<Secret> read_secret(ApiClient& client, const std::string& name_space,
                               const std::string& name);
 
-// Writes its values; other keys stay. 409: it has changed since it was read.
+// Writes the values and keeps other keys. Fails with 409 if the Secret changed since it was read.
 ApiResult<void> update_secret(ApiClient& client, const Secret& secret);
 
 }  // namespace gantry::kube

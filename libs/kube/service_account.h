@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What Kubernetes gives a container so that it finds the API: two environment variables and a
-// directory with token, certificate authority and namespace.
+// The settings that Kubernetes gives a container to reach the API: two environment variables and a
+// directory with the token, the CA and the namespace.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ namespace gantry::kube {
 inline constexpr const char* kServiceAccountPath = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 struct ServiceAccount {
-  std::string host;  // of the API server: a name or an address, IPv6 without brackets
+  std::string host;  // the API server's name or address; IPv6 has no brackets
   std::uint16_t port = 0;
   std::string token_file;
   std::string ca_file;
-  std::string name_space;  // empty: the directory has no such file
+  std::string name_space;  // empty if the directory has no namespace file
 };
 
-// The variable's value; empty: it is not set.
+// Returns the variable's value, or an empty string if it is not set.
 using Environment = std::function<std::string(const char* name)>;
 Environment process_environment();
 
@@ -29,7 +29,7 @@ Environment process_environment();
 Result<ServiceAccount> find_service_account(const std::string& directory,
                                             const Environment& environment);
 
-// The text of a file of at most 64 KiB, without blanks around it; an empty one is an error.
+// Reads a file of at most 64 KiB, and trims surrounding whitespace. Fails if the file is empty.
 Result<std::string> read_small_file(const std::string& path);
 
 }  // namespace gantry::kube

@@ -25,7 +25,7 @@ std::uint16_t port_of(const Json& json, const char* key) {
   return port <= kPortMax ? static_cast<std::uint16_t>(port) : 0;
 }
 
-// The list at `path`; empty when there is none. Its entries that are no objects are left out.
+// Returns the objects in the array at `path`, and skips other entries. Empty if there is no array.
 std::vector<Json> objects_at(const Json& json, const char* path) {
   std::vector<Json> out;
   const Json::json_pointer pointer(path);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What clients outside a cluster need to know about it: where they can reach a Service, and the
-// addresses of a node.
+// The addresses of Services and nodes, at which clients outside the cluster can reach it.
 #pragma once
 
 #include <cstdint>
@@ -16,20 +15,20 @@ namespace gantry::kube {
 
 struct ServicePort {
   std::uint16_t port = 0;
-  std::uint16_t node_port = 0;  // 0: none
+  std::uint16_t node_port = 0;  // 0 if there is none
 };
 
 struct Service {
   std::string type{};                          // ClusterIP, NodePort, LoadBalancer
   std::map<std::string, ServicePort> ports{};  // by name
-  std::string load_balancer{};                 // IP or host name; empty: none yet
+  std::string load_balancer{};                 // IP or host name; empty until assigned
 };
 
-// Only the fields above are looked at. Errors: not a Service.
+// Reads only the fields above. Fails if `json` is not a Service.
 Result<Service> parse_service(std::string_view json);
 
-// Address by its type: InternalIP, ExternalIP, Hostname, InternalDNS, ExternalDNS. The first of
-// each. Errors: not a Node.
+// The first address of each type: InternalIP, ExternalIP, Hostname, InternalDNS, ExternalDNS.
+// Parsing fails if `json` is not a Node.
 using NodeAddresses = std::map<std::string, std::string>;
 Result<NodeAddresses> parse_node_addresses(std::string_view json);
 

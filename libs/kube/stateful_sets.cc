@@ -47,7 +47,7 @@ std::optional<PodOrdinal> parse_pod_name(std::string_view pod) {
   const std::string_view digits = pod.substr(dash + 1);
   PodOrdinal parsed{.stateful_set = std::string(pod.substr(0, dash))};
   if (!read_decimal(digits, parsed.ordinal) || parsed.ordinal < 0) return std::nullopt;
-  // "b-01" is no name that a StatefulSet gives.
+  // A StatefulSet's pod names have no leading zeros, as in "b-01".
   if (digits.size() > 1 && digits.front() == '0') return std::nullopt;
   return parsed;
 }

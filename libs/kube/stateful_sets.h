@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// StatefulSets of one namespace (apps/v1): how many pods somebody wants, and from which template.
+// StatefulSets of one namespace (apps/v1): their desired replicas and template revision.
 #pragma once
 
 #include <optional>
@@ -15,17 +15,17 @@ namespace gantry::kube {
 struct StatefulSet {
   std::string name{};
   std::string uid{};
-  int replicas = 0;       // spec
+  int replicas = 0;       // spec.replicas
   bool deleting = false;  // it has a deletion timestamp
-  // The revision of the template that new pods are made from. Empty: its controller has not seen
-  // the newest template yet.
+  // The revision of the template for new pods. Empty if the controller has not seen the newest
+  // template yet.
   std::string update_revision{};
   int updated_replicas = 0;    // pods of that revision
   bool restarts_pods = false;  // its controller replaces outdated pods by itself (RollingUpdate)
   bool frees_lost_volumes = false;  // it has the annotation gantry.dev/free-lost-volumes: "true"
 };
 
-// Only the fields above are looked at. Errors: not a StatefulSet.
+// Reads only the fields above. Fails if `json` is not a StatefulSet.
 Result<StatefulSet> parse_stateful_set(std::string_view json);
 
 // A pod of a StatefulSet: "NAME-ORDINAL".
@@ -37,7 +37,7 @@ struct PodOrdinal {
 };
 std::optional<PodOrdinal> parse_pod_name(std::string_view pod);
 
-// Same thread as its client, which outlives it. Names must be object names.
+// Use only on the thread of the client, which must outlive this. Names must be valid object names.
 class StatefulSets {
  public:
   StatefulSets(ApiClient& client, std::string name_space);

@@ -50,7 +50,7 @@ struct PodHealth {
 
   std::string name, revision, since;
   bool is_deleting, waits_for_turn;
-  bool has_failed, is_running = false;  // of its server, which is the first container
+  bool has_failed, is_running = false;  // about the server, which is the first container
   bool is_ready = false, holds_data = false;
 };
 
@@ -68,10 +68,10 @@ StuckPods choose_stuck_pods(const Json& stateful_set, const std::vector<Json>& p
   StuckPods stuck;
   for (const PodHealth& pod : all) {
     if (pod.revision == revision || pod.is_ready || pod.is_deleting) continue;
-    // A server that does not run is no part of a quorum.
+    // A server that is not running does not count toward a quorum.
     const bool is_down =
         !pod.is_running && !pod.holds_data && (pod.has_failed || pod.since < long_ago);
-    // Any other goes alone, and its preStop hook waits until the set can spare it.
+    // Other pods are replaced one at a time. The preStop hook waits until the quorum is safe.
     const auto lets_it_go = [&](const PodHealth& other) {
       return &other == &pod ||
              (!other.is_deleting &&
@@ -115,7 +115,7 @@ ApiResult<StuckPods> replace_stuck_pods(ApiClient& client, const std::string& na
                                               kube_time(system_clock().wall_ms() - kPodStartMs));
     all.may_have_more |= stuck.may_have_more;
     for (const std::string& pod : stuck.replaced) {
-      // It may have started since it was listed.
+      // The pod may have started since it was listed, so require the same version.
       const Json options{
           {"preconditions",
            {{"resourceVersion", std::ranges::find(listed.objects, pod, &Object::name)->version}}}};

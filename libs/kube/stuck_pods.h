@@ -18,7 +18,7 @@ struct StuckPods {
   bool may_have_more = false;           // a later call may replace another
 };
 
-// Pure. `long_ago`: a pod that has not been ready since this time is not merely starting.
+// Pure. A pod that has not been ready since `long_ago` counts as stuck rather than starting.
 StuckPods choose_stuck_pods(const nlohmann::json& stateful_set,
                             const std::vector<nlohmann::json>& pods, const std::string& long_ago);
 

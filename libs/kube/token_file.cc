@@ -34,7 +34,7 @@ Result<std::string> TokenFile::get() {
 Result<std::string> TokenFile::read() const {
   auto token = read_small_file(path_);
   if (!token) return token;
-  // It goes into a header as it is.
+  // The token goes into an HTTP header unescaped.
   for (const char c : *token) {
     if (c <= ' ' || c > '~') {
       return make_error(ErrorCode::kCorrupt,

@@ -16,10 +16,10 @@ class TokenFile {
  public:
   explicit TokenFile(std::string path, const Clock& clock = system_clock());
 
-  // The newest token. A file that cannot be read at the moment leaves the one that is known; error
-  // when none is known.
+  // Returns the newest token. If the file cannot be read, returns the last known token, or fails if
+  // there is none.
   Result<std::string> get();
-  // The server has refused the token: the next get() reads the file again.
+  // Call it when the server has rejected the token. The next get() rereads the file.
   void distrust() { read_at_us_ = kNever; }
 
  private:
@@ -30,7 +30,7 @@ class TokenFile {
   const std::string path_;
   const Clock& clock_;
   std::string token_;
-  std::int64_t read_at_us_ = kNever;  // steady
+  std::int64_t read_at_us_ = kNever;  // steady clock
 };
 
 }  // namespace gantry::kube

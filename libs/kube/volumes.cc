@@ -14,7 +14,7 @@ using Json = nlohmann::json;
 
 constexpr const char* kVolumesPath = "/api/v1/persistentvolumes/";
 
-// The answer to a GET, if it is an object of this kind.
+// Gets the object at `path`, and fails unless it is of this kind.
 ApiResult<Json> get_of_kind(ApiClient& client, const std::string& path, const std::string& kind,
                             const std::stop_token& stop) {
   const auto body = GANTRY_TRY(client.call({.path = path}, stop));

@@ -12,22 +12,22 @@ namespace gantry::kube {
 
 struct Claim {
   std::string name{}, uid{};
-  std::string volume{};  // empty: it is not bound
+  std::string volume{};  // empty if the claim is not bound
   bool deleting = false;
 };
 
 // The one node on which a volume can be used.
 struct VolumeNode {
   std::string name{};
-  bool is_host_name = false;  // `name` is that of its label kubernetes.io/hostname
+  bool is_host_name = false;  // `name` is the value of the label kubernetes.io/hostname
 };
 
 struct Volume {
   std::string name{}, uid{};
-  std::optional<VolumeNode> node{};  // nothing: several nodes can use it, such as those of a zone
+  std::optional<VolumeNode> node{};  // nullopt if several nodes can use it, as in a zone
 };
 
-// Same thread as its client, which outlives it. Names must be object names (pods.h).
+// Use only on the thread of the client, which must outlive this. Names must be valid object names.
 class Volumes {
  public:
   Volumes(ApiClient& client, const std::string& name_space);
@@ -36,7 +36,7 @@ class Volumes {
   ApiResult<Volume> volume(const std::string& name, const std::stop_token& stop = {});
   ApiResult<bool> exists(const VolumeNode& node, const std::stop_token& stop = {});
 
-  // Both are refused if another object has taken the name.
+  // Both fail if another object has taken the name.
   ApiResult<void> retain(const Volume& volume, const std::stop_token& stop = {});
   ApiResult<void> remove(const Claim& claim, const std::stop_token& stop = {});
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The answer to a watch: one JSON object per line, cut into pieces anywhere. Plain values.
+// Parses a watch response: one JSON object per line, arriving in arbitrary pieces. Plain values.
 #pragma once
 
 #include <cstddef>
@@ -16,13 +16,13 @@ namespace gantry::kube {
 
 struct WatchEvent {
   enum class Type : std::uint8_t {
-    kPut,      // the object is there, in this version
-    kDeleted,  // it was, in this version
+    kPut,      // the object was added or modified
+    kDeleted,  // the object was deleted; this is its last version
     kMark,     // nothing has changed up to object.version
     kError,    // the watch is over; http_status and status say why
   };
   Type type = Type::kMark;
-  Object object{};  // kMark: the version only
+  Object object{};  // for kMark, only the version is set
   int http_status = 0;
   Status status{};
 };
@@ -31,12 +31,12 @@ class WatchReader {
  public:
   explicit WatchReader(std::size_t line_max = 16UL << 20) : line_max_(line_max) {}
 
-  // What is complete with this piece. Errors: no watch speaks like that, or a line is too long.
+  // Returns the events that `piece` completes. Fails on malformed input or a line that is too long.
   Result<std::vector<WatchEvent>> take(std::string_view piece);
 
  private:
   const std::size_t line_max_;
-  std::string line_;  // as far as it has come
+  std::string line_;  // the incomplete last line
 };
 
 }  // namespace gantry::kube
