@@ -27,7 +27,7 @@ ClientSocket::Moved ClientSocket::look_at_first_byte() {
   ssl_.reset(SSL_new(context.get().get()), SSL_free);
   if (ssl_ == nullptr || SSL_set_fd(ssl_.get(), socket_) != 1) return std::nullopt;
   SSL_set_read_ahead(ssl_.get(), 0);
-  SSL_clear_mode(ssl_.get(), SSL_MODE_AUTO_RETRY);  // one record per call, then others have a turn
+  SSL_clear_mode(ssl_.get(), SSL_MODE_AUTO_RETRY);  // one record per call, to be fair to others
   SSL_set_accept_state(ssl_.get());
   return seen;
 }

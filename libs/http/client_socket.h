@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bytes of one client of an HttpServer, with or without TLS: its first byte decides. No call
-// waits. Private to libs/http.
+// The socket of one HttpServer client. The client's first byte selects TLS or plain text.
+// Non-blocking. Private to libs/http.
 #pragma once
 
 #include <cstddef>
@@ -18,21 +18,21 @@ namespace gantry::http {
 
 class ClientSocket {
  public:
-  // Bytes that were moved, perhaps none; nullopt: the connection has ended.
+  // The number of bytes transferred, which may be 0, or nullopt if the connection has ended.
   using Moved = std::optional<std::size_t>;
 
-  // `socket` stays the caller's.
+  // The caller keeps ownership of `socket`.
   ClientSocket(int socket, tls::Context tls) : socket_(socket), offered_(std::move(tls)) {}
 
-  // `room` must hold a whole record of TLS (16 KiB), so that nothing stays behind that poll() knows
-  // nothing of.
+  // `room` must fit a whole TLS record (16 KiB). Otherwise bytes could stay buffered where poll()
+  // cannot see them.
   Moved read(std::span<char> room);
   Moved write(std::string_view bytes);
-  // Nothing more will be written, and what read() gives from now on has no meaning.
+  // Ends the output. After this, the data that read() returns is meaningless.
   void end_output();
 
   bool encrypted() const { return ssl_ != nullptr; }
-  // The handshake goes on with a read() as soon as the socket is writable.
+  // If true, call read() when the socket becomes writable, to continue the handshake.
   bool read_waits_to_write() const;
 
  private:
@@ -40,7 +40,7 @@ class ClientSocket {
   Moved after_tls(int outcome, std::size_t bytes) const;
 
   int socket_;
-  tls::Context offered_;  // empty once the client has chosen
+  tls::Context offered_;  // empty once the client has chosen TLS or plain text
   std::shared_ptr<ssl_st> ssl_;
 };
 

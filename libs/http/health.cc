@@ -68,7 +68,7 @@ Response as_json(bool healthy, const std::vector<Outcome>& outcomes) {
     checks.push_back(std::move(check));
   }
   const Json body{{"healthy", healthy}, {"checks", std::move(checks)}};
-  // Texts may come from other servers, with any bytes.
+  // Messages may come from other servers, and may not be valid UTF-8.
   return {.status = healthy ? 200 : 503,
           .body = body.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n"};
 }
@@ -134,7 +134,7 @@ bool HealthChecks::healthy(Probe probe) const {
 
 void HealthChecks::mount(HttpServer& server) const {
   const auto add = [&](const std::string& path, Probe kind) {
-    // What ends a process when it gets no answer needs no thread that something else may have.
+    // A missed liveness or startup probe kills the process, so these never wait for a worker.
     const Lane lane = kind == Probe::kReady ? Lane::kProbes : Lane::kAtOnce;
     const auto all = [this, kind](const Request& request) { return probe(kind, request); };
     const auto single = [this, kind](const Request& request) {

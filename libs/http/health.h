@@ -10,7 +10,7 @@
 //   /readyz/<check>              one check alone; 404 if there is none of that name
 //
 // `/healthz` is another name for `/livez`. Unlike the API server, a failed check shows its reason
-// to everybody and answers 503.
+// to every caller and responds with 503.
 #pragma once
 
 #include <functional>
@@ -27,11 +27,11 @@ namespace gantry::http {
 
 enum class Probe { kLive, kReady, kStartup };
 
-// Nothing: healthy.
+// Empty if healthy.
 using CheckResult = std::optional<NotReady>;
 
-// Called for each probe. Those of kLive and kStartup run on the thread that has all HTTP
-// connections and must never wait; those of kReady share a thread of their own and may, for
+// Called for each probe. kLive and kStartup checks run on the thread that serves all HTTP
+// connections, and must never block. kReady checks share a dedicated thread, and may block for
 // seconds.
 using Check = std::function<CheckResult()>;
 
@@ -44,7 +44,7 @@ class HealthChecks {
 
   void mount(HttpServer& server) const;
 
-  // What the endpoints answer; separate from HTTP so that callers (and tests) can ask directly.
+  // Build the endpoints' responses. Callers and tests can use them without HTTP.
   Response probe(Probe probe, const Request& request) const;
   Response one(Probe probe, std::string_view name) const;
   bool healthy(Probe probe) const;

@@ -23,7 +23,7 @@ Security& security() {
   return of_the_process;
 }
 
-// We choose the scheme, also after a redirection: no server can talk us out of TLS.
+// The client chooses the scheme, even after a redirect, so no server can downgrade it from TLS.
 std::string origin_of(const std::string& host_port, const ClientSecurity& own) {
   const bool encrypted = own.trust && !host_port.starts_with("127.0.0.1:");
   return (encrypted ? "https://" : "http://") + host_port;
@@ -54,7 +54,7 @@ Result<httplib::Result> perform(const ClientRequest& request, const ClientSecuri
   return client.send(out);
 }
 
-// "http://host:port/path" to its two parts; anything else is no place to go to.
+// Splits "http://host:port/path" into its two parts. Returns false for any other form.
 bool split_location(const std::string& location, std::string& host_port, std::string& target) {
   if (!location.starts_with("http://") && !location.starts_with("https://")) return false;
   const std::size_t host = location.find("//") + 2;
@@ -72,7 +72,7 @@ std::string shown_token() {
 }
 void use_tls(tls::Trust trust) { security().trust = std::move(trust); }
 
-// httplib follows a redirection to another host only for GET.
+// Handles redirects itself, because httplib follows one to another host only for GET.
 Result<Response> send(const ClientRequest& request) {
   const ClientSecurity own =
       request.security.value_or(ClientSecurity{shown_token(), security().trust});

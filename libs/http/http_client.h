@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One HTTP request at a time, for tools. Blocks; any thread.
+// A blocking HTTP client for tools, which sends one request at a time. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -12,28 +12,28 @@
 namespace gantry::http {
 
 struct ClientSecurity {
-  std::string token{};                // for requests that change something; empty: none
-  std::optional<tls::Trust> trust{};  // nullopt: no TLS
+  std::string token{};                // sent with requests that change state; may be empty
+  std::optional<tls::Trust> trust{};  // nullopt disables TLS
 };
 
 struct ClientRequest {
   std::string method = "GET";
   std::string host_port;  // "10.0.0.1:5557"
   std::string path;       // with its query
-  std::string body{};     // JSON; empty: none
+  std::string body{};     // JSON; empty if there is no body
   std::chrono::milliseconds timeout{5000};
-  std::optional<ClientSecurity> security{};  // nullopt: that of the process, see below
+  std::optional<ClientSecurity> security{};  // defaults to the process-wide settings below
 };
 
-// Follows redirections. Errors: kUnavailable: no connection, e.g. because nobody listens there;
-// kTimeout: no connection or no complete answer in time, or the connection was lost;
-// kInvalidArgument: not an address.
+// Follows redirects. Fails with kUnavailable if it cannot connect, for example if nothing listens.
+// Fails with kTimeout if connecting or the response takes too long, or if the connection is lost.
+// Fails with kInvalidArgument for an invalid address.
 Result<Response> send(const ClientRequest& request);
 
-// These hold for every send() of the process. Call them before other threads send anything.
-// Requests that change something show the first of these tokens.
+// These settings apply to every send() in the process. Set them before other threads send anything.
+// Requests that change state present the first of these tokens.
 void show_token(Tokens tokens);
-std::string shown_token();  // empty: none
+std::string shown_token();  // empty if there is none
 // Requests use HTTPS, except those to 127.0.0.1, which never leave the machine or the pod.
 void use_tls(tls::Trust trust);
 

@@ -87,7 +87,7 @@ class HttpServer::Impl {
     try {
       workers_.emplace(options_.threads, options_.queued_max);
       probes_.emplace(1, options_.queued_max);
-    } catch (const std::system_error& e) {  // no more threads
+    } catch (const std::system_error& e) {  // a thread could not be created
       stop();
       return make_error(ErrorCode::kUnavailable, std::string("http: ") + e.what());
     }
@@ -96,7 +96,7 @@ class HttpServer::Impl {
     return bound;
   }
 
-  // The loop ends when all requests are answered: it needs the workers until then.
+  // The loop needs the workers until all requests have a response, so stop it first.
   void stop() {
     loop_.stop();
     probes_.reset();
@@ -104,7 +104,7 @@ class HttpServer::Impl {
   }
 
  private:
-  // On the loop's thread.
+  // Runs on the loop's thread.
   void dispatch(SocketLoop::ConnectionId id, RawRequest request) {
     const Lane lane = lane_of(request.head);
     auto job = [this, id, request = std::move(request)] { loop_.answer(id, serve(request)); };
@@ -115,7 +115,7 @@ class HttpServer::Impl {
     }
   }
 
-  // Nobody needs escapes to ask for a probe: a path with some is for the workers.
+  // Does not decode the path. Probes need no escapes, so a path with escapes goes to the workers.
   Lane lane_of(std::string_view head) const {
     const std::string_view method = head.substr(0, head.find(' '));
     const std::string_view target = head.substr(std::min(method.size() + 1, head.size()));
@@ -132,7 +132,7 @@ class HttpServer::Impl {
     Response response;
     try {
       response = respond(request, in, out);
-    } catch (...) {  // an exception's text may hold what a client must not see
+    } catch (...) {  // the exception's text may contain data that a client must not see
       kLog.error("handler failed method={} path={}", in.method, in.path);
       response = error(500, "internal error");
     }
@@ -176,7 +176,7 @@ class HttpServer::Impl {
     return response;
   }
 
-  // Sidecars repeat the same PUT every few seconds, which changes nothing.
+  // Does not log an identical PUT again, because sidecars repeat theirs every few seconds.
   void audit(const RawRequest& request, const httplib::Request& in, int status) const {
     const std::string line =
         fmt::format("{} {} status={} from={}", in.method, in.path, status, request.remote_address);

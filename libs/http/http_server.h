@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A small HTTP/1.1 server for metrics, health and administration. Not for messages.
 //
-// One thread has all connections: it reads requests and writes answers. Handlers run on a few
-// workers, which only ever see complete requests, so no client can keep a worker. Handlers reach a
+// One thread serves all connections: it reads requests and writes responses. Handlers run on a few
+// workers, which see only complete requests, so no client can tie up a worker. Handlers reach a
 // shard's data only through atomics, snapshots or the shard's mailbox.
 //
-// Limits: a connection serves one request. Bodies over 1 MiB are refused with 413, paths over 1 KiB
-// with 414; while `queued_max` requests wait for a worker, others are refused with 503. A request
-// has `request_timeout` to arrive, its answer `answer_timeout` to be taken. Beyond
-// `connections_max` the connection that has been open longest is closed to make room for a new one.
+// Limits: a connection serves one request. Bodies over 1 MiB are rejected with 413, paths over 1
+// KiB with 414, and requests beyond `queued_max` waiting ones with 503. A request must arrive
+// within `request_timeout`, and its response must be read within `answer_timeout`. Beyond
+// `connections_max`, the oldest connection is closed to admit a new one.
 #pragma once
 
 #include <chrono>
@@ -33,8 +33,8 @@ struct Request {
   std::multimap<std::string, std::string> query{};
   std::string body{};
   std::string remote_address{};
-  std::string host{};           // the header Host
-  std::string authorization{};  // the header Authorization
+  std::string host{};           // the Host header
+  std::string authorization{};  // the Authorization header
   bool encrypted = false;
 
   bool has_query(const std::string& name) const { return query.contains(name); }
@@ -44,34 +44,34 @@ struct Response {
   int status = 200;
   std::string content_type = "application/json";
   std::string body{};
-  std::string location{};  // header Location of a redirection; empty: none
+  std::string location{};  // the Location header of a redirect, or empty
 };
 
 using Handler = std::function<Response(const Request&)>;
 
-// Who runs a handler.
+// Selects the thread that runs a handler.
 enum class Lane : std::uint8_t {
-  kWorkers,  // the workers: for whatever may take a while
-  kProbes,   // a worker that nothing else can take: readiness
-  kAtOnce,   // the thread that has the connections: liveness. The handler must never wait.
+  kWorkers,  // the worker pool, for handlers that may take a while
+  kProbes,   // a worker reserved for readiness probes
+  kAtOnce,   // the connection thread, for liveness probes; the handler must never block
 };
 
 struct HttpServerOptions {
-  std::size_t threads = 2;      // of Lane::kWorkers
+  std::size_t threads = 2;      // for Lane::kWorkers
   std::size_t queued_max = 32;  // requests that wait for a thread, in each lane
   std::size_t connections_max = 128;
   std::size_t body_bytes_max = 1 << 20;
   std::size_t path_bytes_max = 1 << 10;
-  std::size_t unfinished_bytes_max = 8 << 20;  // of all requests that are not complete
-  std::size_t answer_bytes_max = 64 << 20;     // of all answers, unless it is a single one
-  Tokens tokens{};     // requests other than GET must show one of them; empty: none
-  tls::Context tls{};  // with it, the port serves HTTPS as well as HTTP
+  std::size_t unfinished_bytes_max = 8 << 20;  // total over all incomplete requests
+  std::size_t answer_bytes_max = 64 << 20;  // total over all responses; a single one may exceed it
+  Tokens tokens{};     // if set, requests other than GET must present one of them
+  tls::Context tls{};  // if set, the port serves HTTPS as well as HTTP
   std::chrono::milliseconds request_timeout{5000};
   std::chrono::milliseconds answer_timeout{30000};
 };
 
-// Register handlers, then `listen`, then `stop` (or destroy). Registration and listen/stop belong
-// to one thread.
+// Register handlers, call listen(), and then stop() or destroy the server. Make all of these calls
+// from one thread.
 class HttpServer {
  public:
   explicit HttpServer(HttpServerOptions options = {});
@@ -79,15 +79,15 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  // A pattern is a path whose parts may be `{name}` (any one non-empty part) or, last, `{name...}`
-  // (the rest). Literal parts win over named ones. HEAD is answered through GET.
+  // A pattern is a path whose segments may be `{name}` (any non-empty segment) or, last,
+  // `{name...}` (the rest). Literal segments win over named ones. The GET handler also serves HEAD.
   void get(std::string_view pattern, Handler handler, Lane lane = Lane::kWorkers);
   void post(std::string_view pattern, Handler handler);
   void put(std::string_view pattern, Handler handler);
   void del(std::string_view pattern, Handler handler);
 
-  // Binds and starts serving on own threads; returns the port (useful for port 0). Errors: address
-  // in use or unknown.
+  // Binds and starts serving on its own threads. Returns the bound port, which is useful for port
+  // 0. Fails if the address is in use or unknown.
   Result<int> listen(const std::string& address, int port);
 
   // Stops accepting, finishes running handlers, joins the threads. Idempotent.

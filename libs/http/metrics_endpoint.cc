@@ -11,7 +11,7 @@
 namespace gantry::http {
 namespace {
 
-// The name that Prometheus' client libraries have for it.
+// The standard name in Prometheus client libraries.
 constexpr metrics::MetricSpec kStartTime{.name = "process_start_time_seconds",
                                          .help = "Start time of the process, in Unix time"};
 constexpr metrics::MetricSpec kCpuTime{.name = "process_cpu_seconds_total",

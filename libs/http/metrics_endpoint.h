@@ -9,10 +9,10 @@
 
 namespace gantry::http {
 
-// Adds process_start_time_seconds: now. `registry` must outlive the server.
+// Also sets process_start_time_seconds to the current time. `registry` must outlive the server.
 void mount_metrics(HttpServer& server, metrics::Registry& registry);
 
-// Only what is in `registry`, which must outlive the server.
+// Serves only the metrics in `registry`, which must outlive the server.
 void mount_registry(HttpServer& server, const std::string& path, metrics::Registry& registry);
 
 }  // namespace gantry::http

@@ -21,7 +21,7 @@ bool same_word(std::string_view a, std::string_view b) {
   return a.size() == b.size() && ::strncasecmp(a.data(), b.data(), a.size()) == 0;
 }
 
-// A whole number in `base`; one that does not fit is the largest there is.
+// Parses an unsigned integer in `base`. Saturates on overflow.
 std::optional<std::size_t> number(std::string_view text, int base) {
   std::size_t value = 0;
   const char* end = text.data() + text.size();
@@ -90,7 +90,7 @@ RequestReader::Progress RequestReader::read_body() {
   return Progress::kComplete;
 }
 
-// Each chunk is a line with its size, its bytes and an end of line. The last one has no bytes.
+// Each chunk is a line with its size, then its bytes and a line break. The last chunk is empty.
 RequestReader::Progress RequestReader::read_chunks() {
   std::string_view rest = pending_;
   for (;;) {

@@ -18,13 +18,13 @@ struct RequestLimits {
 };
 
 struct RawRequest {
-  std::string head{};  // as it came
-  std::string body{};  // without the sizes of chunks
+  std::string head{};  // as received
+  std::string body{};  // with the chunked encoding removed
   std::string remote_address{};
   bool encrypted = false;
 };
 
-// Why a request is not served.
+// The reason why a request is rejected.
 struct Refusal {
   int status = 400;
   std::string_view reason;
@@ -36,10 +36,10 @@ class RequestReader {
 
   explicit RequestReader(RequestLimits limits) : limits_(limits) {}
 
-  // Once it has returned anything but kMore, call it no more.
+  // Must not be called again after it has returned anything but kMore.
   Progress take(std::string_view bytes);
 
-  // The client waits for "100 Continue" before it sends the body. True once.
+  // Returns true, only once, if the client waits for "100 Continue" before it sends the body.
   bool take_continue() { return std::exchange(wants_continue_, false); }
 
   RawRequest& request() { return request_; }
@@ -50,13 +50,13 @@ class RequestReader {
 
  private:
   Progress refuse(int status, std::string_view reason);
-  Progress read_head(std::size_t from);  // no end of the head begins before `from`
+  Progress read_head(std::size_t from);  // searches for the end of the head from `from`
   Progress read_lines(std::string_view head);
   Progress read_body();
   Progress read_chunks();
 
   const RequestLimits limits_;
-  std::string pending_;  // neither in request_ yet nor dropped
+  std::string pending_;  // received bytes that are not yet in request_
   std::size_t body_size_ = 0;
   bool chunked_ = false;
   bool wants_continue_ = false;

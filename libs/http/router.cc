@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view kRestMark = "...";
 
-// Takes the part before the next '/' off `path`.
+// Removes and returns the part of `path` before the next '/'.
 std::string_view take_part(std::string_view& path) {
   const std::size_t end = std::min(path.find('/'), path.size());
   const std::string_view part = path.substr(0, end);
@@ -18,7 +18,7 @@ std::string_view take_part(std::string_view& path) {
   return part;
 }
 
-// Without the leading '/'; "/a" and "/a/" are the same place.
+// Strips the leading and trailing '/', so that "/a" and "/a/" are the same path.
 std::string_view normal(std::string_view path) {
   if (path.starts_with('/')) path.remove_prefix(1);
   if (path.ends_with('/')) path.remove_suffix(1);

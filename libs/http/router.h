@@ -18,13 +18,13 @@ class Router {
            Lane lane = Lane::kWorkers);
 
   struct Match {
-    const Handler* handler = nullptr;  // nullptr: none
+    const Handler* handler = nullptr;  // null if no route matches
     Lane lane = Lane::kWorkers;
     std::map<std::string, std::string> params;
   };
   Match find(std::string_view method, std::string_view path) const;
 
-  // Methods that have a handler for `path`, e.g. "GET, POST"; empty: there is nothing at `path`.
+  // Returns the methods that have a handler for `path`, such as "GET, POST". Empty if none has.
   std::string allowed(std::string_view path) const;
 
  private:

@@ -28,7 +28,7 @@ constexpr int kBacklog = 128;
 constexpr int kAcceptsPerIteration = 16;  // so that open connections are served too
 constexpr std::size_t kReadBytes = 64 << 10;
 constexpr std::int64_t kLeavingUs = 1'000'000;
-constexpr std::int64_t kLastAnswersUs = 2'000'000;  // when the server stops
+constexpr std::int64_t kLastAnswersUs = 2'000'000;  // for the last responses when the server stops
 constexpr int kPauseMs = 100;
 
 std::int64_t now_us() { return system_clock().steady_us(); }
@@ -124,7 +124,7 @@ Result<int> SocketLoop::listen(const std::string& address, int port) {
   const int bound_port = port_of(listener_.get());
   try {
     thread_ = std::thread([this] { run(); });
-  } catch (const std::system_error& e) {  // no more threads
+  } catch (const std::system_error& e) {  // the thread could not be created
     listener_.reset();
     return make_error(ErrorCode::kUnavailable, std::string("http: ") + e.what());
   }
@@ -133,7 +133,7 @@ Result<int> SocketLoop::listen(const std::string& address, int port) {
 
 void SocketLoop::wake() const {
   const std::uint64_t one = 1;
-  // Fails only when it is full, and then the loop wakes up anyway.
+  // The write fails only if wake_ is full, and then the loop wakes up anyway.
   [[maybe_unused]] const ssize_t written = ::write(wake_.get(), &one, sizeof one);
 }
 
@@ -167,7 +167,7 @@ void SocketLoop::run() {
   pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
   while (!finished()) {
     const int wait_ms = fill_poll_set();
-    if (::poll(polled_.data(), polled_.size(), wait_ms) < 0) continue;  // a signal
+    if (::poll(polled_.data(), polled_.size(), wait_ms) < 0) continue;  // interrupted by a signal
     take_answers();
     for (std::size_t i = 0; i < polled_ids_.size(); ++i) {
       if (polled_[i + 2].revents != 0) serve_events(polled_ids_[i], polled_[i + 2].revents);
@@ -186,7 +186,7 @@ int SocketLoop::fill_poll_set() {
   polled_ids_.clear();
   std::int64_t first_us = accept_paused_ ? now_us() + std::int64_t{kPauseMs} * 1000 : -1;
   for (const auto& [id, connection] : connections_) {
-    // One that is served is watched for its end only, which poll reports unasked.
+    // While a handler runs, watch only for a hangup, which poll() always reports.
     const bool writes =
         connection.state == State::kWriting || connection.client.read_waits_to_write();
     const short events = connection.state == State::kServed ? 0 : writes ? POLLOUT : POLLIN;
@@ -231,7 +231,7 @@ void SocketLoop::begin_stop() {
 void SocketLoop::accept_new() {
   for (int i = 0; i < kAcceptsPerIteration; ++i) {
     if (connections_.size() >= options_.connections_max && !can_ensure_capacity()) {
-      accept_paused_ = true;  // the others wait in the kernel until a handler is done
+      accept_paused_ = true;  // new connections wait in the backlog until a handler finishes
       return;
     }
     sockaddr_storage from{};
@@ -239,7 +239,7 @@ void SocketLoop::accept_new() {
     Fd socket(::accept4(listener_.get(), reinterpret_cast<sockaddr*>(&from), &size,
                         SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (socket.get() < 0) {
-      // Out of descriptors or memory: whoever waits longest gives its place to the next.
+      // Out of descriptors or memory: close the oldest connection to admit the next.
       if (!would_block(errno) && errno != ECONNABORTED) accept_paused_ = !ensure_capacity();
       return;
     }
@@ -256,7 +256,7 @@ void SocketLoop::accept_new() {
                                  .first->second;
     connection.remote_address = unmapped(text_of(from));
     connection.deadline_us = now_us() + options_.request_timeout.count() * 1000;
-    read(id, connection);  // most requests are there already
+    read(id, connection);  // most requests have already arrived
   }
 }
 
@@ -303,7 +303,7 @@ void SocketLoop::read(ConnectionId id, Connection& connection) {
   switch (connection.reader.take({buffer.data(), *size})) {
     case RequestReader::Progress::kMore:
       if (connection.reader.take_continue()) {
-        // Fits into the empty buffer of the socket; a client that does not get it goes on anyway.
+        // This fits into the empty socket buffer. A client that misses it sends the body anyway.
         constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
         connection.client.write(kContinue);
       }
@@ -337,7 +337,7 @@ void SocketLoop::write(ConnectionId id, Connection& connection) {
   connection.written += *size;
   if (connection.written < connection.output.size()) return;
   // Closing at once would reset the connection if the client is still sending, and it might never
-  // see the answer.
+  // see the response.
   connection.client.end_output();
   connection.output = {};
   connection.state = State::kLeaving;
@@ -364,7 +364,7 @@ void SocketLoop::keep_below(State state, std::size_t bytes_max) {
           state == State::kReading ? connection.reader.bytes_held() : connection.output.size();
       total += held;
       ++count;
-      // Of equal ones the oldest goes.
+      // On a tie, close the oldest.
       if (held > most.first) most = {held, id};
     }
     if (total <= bytes_max || count <= 1) return;

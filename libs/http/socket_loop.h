@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The connections of an HttpServer: one thread that accepts, reads requests, and writes answers.
-// No other thread ever waits for a client, so a slow client costs memory and a slot, but no thread.
-// Both are limited: the connection that has taken longest is closed first, and every request and
-// every answer has a deadline. Private to libs/http.
+// The connections of an HttpServer. One thread accepts them, reads requests and writes responses.
+// No other thread waits for a client, so a slow client costs memory and a slot, but no thread. Both
+// are limited: the slowest connection is closed first, and every request and response has a
+// deadline. Private to libs/http.
 #pragma once
 
 #include <cstddef>
@@ -29,9 +29,9 @@ namespace gantry::http {
 class SocketLoop {
  public:
   using ConnectionId = std::uint64_t;  // ascending: a lower one is older
-  // A complete request, on the loop's thread: must not wait. Answered by answer(), once.
+  // Gets a complete request on the loop's thread. Must not block. Call answer() once per request.
   using OnRequest = std::function<void(ConnectionId, RawRequest)>;
-  // The bytes that refuse a request.
+  // Returns the serialized response that rejects a request.
   using OnRefusal = std::function<std::string(const Refusal&)>;
 
   SocketLoop(const HttpServerOptions& options, OnRequest on_request, OnRefusal on_refusal);
@@ -41,9 +41,9 @@ class SocketLoop {
 
   // Binds and starts the thread; returns the port.
   Result<int> listen(const std::string& address, int port);
-  // Any thread. Harmless when the client has gone.
+  // Thread-safe. Does nothing if the client has disconnected.
   void answer(ConnectionId id, std::string bytes);
-  // Takes no more requests, and returns when those that were taken are answered.
+  // Stops accepting requests, and returns when all accepted ones have a response.
   void stop();
 
  private:
@@ -63,10 +63,10 @@ class SocketLoop {
   };
 
   enum class State {
-    kReading,  // of the request
-    kServed,   // a handler has it
-    kWriting,  // of the answer
-    kLeaving,  // answered; what the client still sends is dropped until it closes
+    kReading,  // reading the request
+    kServed,   // a handler has the request
+    kWriting,  // writing the response
+    kLeaving,  // response sent; further input is discarded until the client closes
   };
   struct Connection {
     Fd socket;
@@ -74,7 +74,7 @@ class SocketLoop {
     RequestReader reader;
     std::string remote_address{};
     State state = State::kReading;
-    std::int64_t deadline_us = 0;  // not in kServed: handlers have limits of their own
+    std::int64_t deadline_us = 0;  // unused in kServed, because handlers have their own limits
     std::string output{};
     std::size_t written = 0;
   };
@@ -91,9 +91,9 @@ class SocketLoop {
   void begin_answer(ConnectionId id, Connection& connection, std::string bytes);
   void take_answers();
   void close_overdue();
-  // Closes whoever holds most of what `state` takes while that is over `bytes_max`.
+  // While the connections in `state` hold more than `bytes_max`, closes the one that holds most.
   void keep_below(State state, std::size_t bytes_max);
-  // Makes room for a new connection: closes the one that has taken longest.
+  // Frees a slot for a new connection by closing the one that has taken longest.
   bool ensure_capacity();
   bool can_ensure_capacity() const;
   void close(ConnectionId id, std::string_view why);
@@ -106,7 +106,7 @@ class SocketLoop {
   Fd listener_, wake_;
   std::thread thread_;
 
-  // Of the loop's thread.
+  // Used only by the loop's thread.
   Connections connections_;
   ConnectionId next_id_ = 1;
   bool stopping_ = false;

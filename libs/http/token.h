@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A token that whoever changes something over HTTP must show: "Authorization: Bearer …".
+// HTTP requests that change state must present this token: "Authorization: Bearer …".
 #pragma once
 
 #include <string>
@@ -11,16 +11,16 @@
 
 namespace gantry::http {
 
-// Clients show the first one, and servers accept all of them.
+// Clients present the first token, and servers accept all of them.
 using Tokens = secrets::Reloadable<std::vector<std::string>>;
 
-// One per line, each of at least 16 characters. An empty path means none.
+// The file has one token per line, each of at least 16 characters. An empty path means no tokens.
 Result<Tokens> follow_tokens(const std::string& path);
 Tokens fixed_token(const std::string& token);
-// Those in the file that GANTRY_HTTP_TOKEN_FILE names, or else the first line of GANTRY_HTTP_TOKEN.
+// Reads the file that GANTRY_HTTP_TOKEN_FILE names, or else the first line of GANTRY_HTTP_TOKEN.
 Result<Tokens> tokens_of_environment();
 
-// `authorization`: the value of that header.
+// `authorization` is the value of the Authorization header.
 bool shows_token(std::string_view authorization, const Tokens& tokens);
 
 }  // namespace gantry::http

@@ -8,7 +8,7 @@ namespace gantry::http {
 WorkerPool::WorkerPool(std::size_t threads, std::size_t queued_max) : queued_max_(queued_max) {
   try {
     for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { work(); });
-  } catch (...) {  // no more threads: those that are there have to end before the vector does
+  } catch (...) {  // thread creation failed; join the started threads before threads_ is destroyed
     shutdown();
     throw;
   }

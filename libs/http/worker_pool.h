@@ -20,7 +20,7 @@ class WorkerPool {
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
 
-  // False: the queue is full, and this job will not run.
+  // Returns false, and drops the job, if the queue is full.
   bool run(std::function<void()> job);
 
   // Finishes all jobs, queued ones too, and joins the threads. Idempotent.
