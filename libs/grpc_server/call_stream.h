@@ -29,8 +29,7 @@ class CallStream {
   // True until either side ends the call.
   virtual bool is_open() const = 0;
 
-  // `frames` are messages with their prefixes. The first call sends the headers, even without
-  // frames.
+  // `frames` holds length-prefixed messages, or is empty. The first call also sends the headers.
   virtual void write(std::string frames) = 0;
   // Like write(), but `encode` produces the frames on the socket's thread. They must be short.
   virtual void write_lazily(Encode encode) = 0;

@@ -17,10 +17,10 @@ namespace {
 
 constexpr Logger kLog("http2");
 
-// Requests are read as they come, and the budget bounds them. The windows only have to be large
-// enough for distant clients.
+// Requests are read as they arrive, and the memory budget bounds them. The windows only have to be
+// large enough for high-latency clients.
 constexpr std::int32_t kStreamWindowBytes = 1 << 20, kWindowBytes = 8 << 20;
-// A few bytes can ask for much, so the time is looked at after each slice.
+// A few bytes can cause a lot of work, so the deadline is checked after each slice.
 constexpr std::size_t kSliceBytes = 2048;
 constexpr std::size_t kWriteBytes = 64U << 10;
 constexpr std::size_t kWritesPerIteration = 16;
@@ -28,7 +28,7 @@ constexpr std::size_t kAwaitedArrivalsMax = 4096;
 // Too many headers fail their own call. Only a flood of them closes the connection, which a proxy
 // may share between clients.
 constexpr std::size_t kExcessHeaderBytesMax = 1U << 20, kHeaderOverheadBytes = 32;
-// Estimates of what others hold for a connection.
+// Estimates of the memory that a connection uses outside its own buffers.
 constexpr std::size_t kSessionBytes = 16U << 10;
 constexpr std::size_t kQueuedFrameBytes = 256;
 constexpr std::size_t kAwaitedArrivalBytes = 512;
@@ -38,7 +38,7 @@ std::string_view text_of(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-// `name` must be a literal. nghttp2 changes neither text, and copies `value` unless `flags` say no.
+// `name` must be a literal. nghttp2 modifies neither, and copies `value` unless `flags` forbid it.
 nghttp2_nv header(std::string_view name, std::string_view value, std::uint8_t flags = 0) {
   const auto bytes = [](std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
@@ -60,7 +60,7 @@ bool is_last(const nghttp2_frame& frame) {
 
 struct Connection::Callbacks {
   static Connection& of(void* self) { return *static_cast<Connection*>(self); }
-  // Null: the stream or the connection has ended.
+  // Returns null if the stream or the connection has ended.
   static GrpcStream* stream_of(void* self, std::int32_t id) {
     if (!of(self).is_open()) return nullptr;
     if (GrpcStream* const newest = of(self).newest_; newest != nullptr && newest->id_ == id)
@@ -187,7 +187,7 @@ Connection::Connection(GrpcServer& server, std::unique_ptr<net::ByteStream> byte
 
 Connection::~Connection() { nghttp2_session_del(session_); }
 
-// The settings leave after the first read, when it is known whether the client speaks TLS.
+// SETTINGS is sent after the first read, which reveals whether the client uses TLS.
 void Connection::start() {
   if (uplink() != nullptr) uplink()->on_open(*this);
   const std::array<nghttp2_settings_entry, 3> settings = {
@@ -299,7 +299,7 @@ void Connection::on_ping_ack(std::uint64_t number) {
   ping_for_arrivals();
 }
 
-// False: there is nothing to write.
+// Returns false if there is nothing to write.
 bool Connection::fill_output() {
   while (output_.size() < kWriteBytes) {
     const std::uint8_t* frame = nullptr;
@@ -373,7 +373,7 @@ void Connection::close(std::string_view why) {
 }
 
 void Connection::go_away() {
-  if (!has_read_) return close("the server shuts down");  // it may be about to speak TLS
+  if (!has_read_) return close("the server shuts down");  // the client may use TLS
   if (!is_open() || std::exchange(has_said_go_away_, true)) return;
   nghttp2_submit_goaway(session_, NGHTTP2_FLAG_NONE,
                         nghttp2_session_get_last_proc_stream_id(session_), NGHTTP2_NO_ERROR,

@@ -20,7 +20,7 @@ struct Link;
 class Connection final : private net::BufferHolder,
                          public std::enable_shared_from_this<Connection> {
  public:
-  static constexpr int kIdleSweeps = 12;  // in GrpcServerOptions::idle_max
+  static constexpr int kIdleSweeps = 12;  // sweeps per GrpcServerOptions::idle_max
 
   Connection(GrpcServer& server, std::unique_ptr<net::ByteStream> bytes, net::HostPort peer);
   ~Connection() override;
@@ -28,7 +28,7 @@ class Connection final : private net::BufferHolder,
   // For the server.
   std::uint64_t serial = 0;
   void start();
-  bool end_iteration();  // false: it is closed, and will not use the server again
+  bool end_iteration();  // false if closed; it then never uses the server again
   void sweep();
   void go_away();
   void close(std::string_view why);
@@ -39,7 +39,7 @@ class Connection final : private net::BufferHolder,
 
  private:
   friend class Uplink;
-  struct Callbacks;  // of nghttp2
+  struct Callbacks;  // for nghttp2
 
   bool is_open() const { return peer_->is_connected; }
   void touch();
@@ -82,8 +82,8 @@ class Connection final : private net::BufferHolder,
   std::shared_ptr<Link> link_;    // set if the shard is another thread
   std::string unread_;            // input left for the next loop iteration
   std::size_t unread_from_ = 0;   // the bytes before it have been handled
-  std::string output_;            // frames that the socket has not taken
-  Time moved_{};                  // when a request or an answer has last made progress
+  std::string output_;            // frames not yet written to the socket
+  Time moved_{};                  // when a request or response last made progress
   int silent_sweeps_ = 0;
   bool is_touched_ = false;
   bool has_read_ = false, has_said_go_away_ = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What gRPC adds to HTTP/2: a prefix before each message, deadlines and statuses. Pure functions.
+// gRPC's additions to HTTP/2: message prefixes, deadlines and statuses. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -23,12 +23,12 @@ enum class GrpcStatus : std::uint8_t {
   kUnauthenticated = 16,
 };
 
-// Appends a prefix and room for the message. Returns where the message goes.
+// Appends a prefix and space for the message. Returns a pointer to that space.
 char* append_frame(std::string& frames, std::size_t message_bytes);
-// Removes the first message from `frames`. nullopt: it is not complete.
+// Removes and returns the first message of `frames`. Returns nullopt if it is incomplete.
 std::optional<std::string_view> take_frame(std::string_view& frames);
 
-// The header grpc-timeout in milliseconds. nullopt: it is empty or malformed.
+// Parses the grpc-timeout header into milliseconds. Returns nullopt if it is empty or malformed.
 std::optional<std::int64_t> parse_timeout_ms(std::string_view text);
 // For the trailer grpc-message.
 std::string percent_encoded(std::string_view text);

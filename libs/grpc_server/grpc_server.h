@@ -24,10 +24,10 @@ class Uplink;
 struct GrpcServerOptions {
   std::size_t message_bytes_max = 4U << 20;
   std::uint32_t streams_max = 4096;  // per connection; clients wait for a free one
-  // A connection that has been silent for half of this time is pinged, and closed after all of it.
-  // A call whose request or answer has been stuck for half of it is reset. 0: never.
+  // A connection that is idle for half of this time is pinged, and closed after all of it. A call
+  // whose request or response stalls for half of it is reset. 0 disables both.
   std::chrono::milliseconds idle_max{std::chrono::seconds(120)};
-  net::BufferBudget* buffers = nullptr;  // null: no bound
+  net::BufferBudget* buffers = nullptr;  // null means unlimited
 };
 
 class GrpcServer final : private runtime::IterationHook {
@@ -38,11 +38,11 @@ class GrpcServer final : private runtime::IterationHook {
   // `uplink` is null if `loop` is the shard.
   GrpcServer(runtime::Loop& loop, GrpcServerOptions options, OnCall on_call,
              Uplink* uplink = nullptr);
-  // Sends what can be sent at once, and ends all calls. Not from inside one of their functions.
+  // Flushes without blocking, and ends all calls. Must not be called from a call's callback.
   ~GrpcServer() override;
 
   void adopt(std::unique_ptr<net::ByteStream> stream, net::HostPort peer);
-  // Sends GOAWAY: calls that have begun go on, and clients make new ones elsewhere.
+  // Sends GOAWAY: calls in flight continue, and clients start new ones elsewhere.
   void go_away();
   std::size_t connections() const { return connections_.size(); }
 

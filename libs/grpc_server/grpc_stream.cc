@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t kHeaderBytesMax = 16U << 10;
 constexpr std::size_t kHeadersMax = 128;
 constexpr std::size_t kUsualHeaderBytes = 720;
-constexpr std::size_t kFixedBytes = 1024;  // this object, and what nghttp2 keeps for a stream
+constexpr std::size_t kFixedBytes = 1024;  // this object, plus nghttp2's state for a stream
 
 }  // namespace
 
@@ -47,7 +47,7 @@ std::string_view GrpcStream::header(std::string_view name) const {
 
 void GrpcStream::add_data(std::string_view bytes, std::size_t message_bytes_max) {
   if (!has_output()) silent_sweeps_ = 0;
-  // Not in the member while handlers read it: what they do may make the connection free its memory.
+  // Move the input out of the member, because a handler may make the connection free its memory.
   std::string kept = std::exchange(input_, {});
   if (!kept.empty()) bytes = kept.append(bytes);
   deliver(bytes, message_bytes_max);

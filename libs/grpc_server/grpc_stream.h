@@ -47,7 +47,7 @@ class GrpcStream final : public CallStream, public std::enable_shared_from_this<
   friend class Connection;
   friend class Uplink;
 
-  // False: the headers are too large.
+  // Returns false if the headers are too large.
   bool add_header(std::string_view name, std::string_view value);
   void add_data(std::string_view bytes, std::size_t message_bytes_max);
   void deliver(std::string_view& frames, std::size_t message_bytes_max);
@@ -66,17 +66,17 @@ class GrpcStream final : public CallStream, public std::enable_shared_from_this<
       remote_;  // set once a request has gone to a shard on another thread
   std::size_t headers_ = 0;
   RecycledString header_text_;  // each header is a Header, then its name and its value
-  std::string input_;           // the beginning of a message
+  std::string input_;           // an incomplete message
   std::string output_;
-  std::size_t taken_ = 0;                // of output_
-  std::size_t counted_ = 0;              // what the connection believes memory() to be
-  std::size_t excess_header_bytes_ = 0;  // of headers that were not kept
-  int silent_sweeps_ = 0;                // since its input or output has moved
+  std::size_t taken_ = 0;                // bytes of output_ that nghttp2 has taken
+  std::size_t counted_ = 0;              // memory() as last counted by the connection
+  std::size_t excess_header_bytes_ = 0;  // the size of the discarded headers
+  int silent_sweeps_ = 0;                // sweeps since input or output made progress
   bool has_responded_ = false;
   bool is_deferred_ = false;  // nghttp2 has stopped asking for output
   bool is_finished_ = false;
   bool is_complete_ = false;
-  bool is_counted_busy_ = false;  // the connection believes that input or output is pending
+  bool is_counted_busy_ = false;  // the connection counts it as having pending input or output
   GrpcStatus status_ = GrpcStatus::kOk;
   std::string why_;
 };

@@ -54,7 +54,7 @@ struct Report {
   std::shared_ptr<Link> link;
   std::vector<Event> events;
   std::size_t handled = 0;      // the number of events that the shard has handled
-  std::size_t memory = 0;       // what the connection holds on its thread
+  std::size_t memory = 0;       // the connection's memory on its thread
   std::size_t frame_bytes = 0;  // the frames that the thread has received since the last Report
   std::size_t weight = 0;       // the memory of the requests, plus the growth of `memory`
   bool is_closed = false;

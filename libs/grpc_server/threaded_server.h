@@ -18,7 +18,7 @@ class ThreadedServer final : private runtime::IterationHook {
   // Each thread gets its own result of `make_on_call`.
   ThreadedServer(runtime::Loop& shard, net::SocketThreads& threads, GrpcServerOptions options,
                  const std::function<GrpcServer::OnCall()>& make_on_call);
-  // Sends what can be sent at once, and ends all calls.
+  // Flushes without blocking, and ends all calls.
   ~ThreadedServer() override;
 
   // Runs on the socket thread with the index `thread`, to which `stream` belongs.
