@@ -40,7 +40,7 @@ Result<Identity> from_pem(const KeyPair& pair) {
   Identity read;
   read.certificate.reset(
       PEM_read_bio_X509(reader(pair.certificate).get(), nullptr, nullptr, nullptr));
-  const auto no_password = [](char*, int, int, void*) { return -1; };  // instead of a prompt
+  const auto no_password = [](char*, int, int, void*) { return -1; };  // never prompt for one
   read.key.reset(PEM_read_bio_PrivateKey(reader(pair.key).get(), nullptr, no_password, nullptr));
   if (!read.certificate || !read.key ||
       X509_check_private_key(read.certificate.get(), read.key.get()) != 1) {
@@ -203,7 +203,7 @@ bool has_generated_issuer(const std::string& pem) {
 }
 
 Result<KeyPair> make_authority(int valid_days) {
-  // Two authorities in one trust store need different names.
+  // Two CAs in one trust store need different names.
   return make(nullptr, kAuthorityName + secrets::random_secret().substr(0, 8), valid_days,
               {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                {NID_key_usage, "critical,keyCertSign"},

@@ -26,16 +26,16 @@ struct CertificateInfo {
   bool signed_by_authority = false;
 };
 
-// Of the first certificate in `pem`.
+// Describes the first certificate in `pem`.
 Result<CertificateInfo> inspect(const std::string& pem, const KeyPair& authority);
 
-// Whether it has a certificate and the key that belongs to it.
+// Whether `pair` has a certificate and its matching key.
 bool is_key_pair(const KeyPair& pair);
 
 // Whether a peer that trusts the certificates in `trusted` accepts the first one in `chain` today.
 Result<void> verify(const std::string& chain, const std::string& trusted);
 
-// Whether make_authority() has made the issuer of the first certificate in `pem`.
+// Whether make_authority() created the issuer of the first certificate in `pem`.
 bool has_generated_issuer(const std::string& pem);
 
 // A certificate for servers and clients. `names` are DNS names or IP addresses.

@@ -30,7 +30,7 @@ SslContext make_context() {
   SSL_CTX_set_options(ctx, SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE |
                                SSL_OP_IGNORE_UNEXPECTED_EOF);
   SSL_CTX_set_read_ahead(ctx, 1);
-  // OpenSSL's own three for TLS 1.3, but the fastest comes first.
+  // OpenSSL's three default TLS 1.3 suites, reordered so that the fastest comes first.
   SSL_CTX_set_ciphersuites(
       ctx, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   // Otherwise OpenSSL would wait at the terminal for the passphrase of an encrypted key.
@@ -69,7 +69,7 @@ Result<void> show_self_made(SSL_CTX& context) {
 
 int choose_http2(SSL* /*ssl*/, const unsigned char** chosen, unsigned char* chosen_size,
                  const unsigned char* offered, unsigned offered_size, void* /*data*/) {
-  // Each name has its length before it.
+  // Each protocol name is prefixed with its length.
   for (unsigned at = 0; at + 2 < offered_size; at += 1U + offered[at]) {
     if (offered[at] != 2 || offered[at + 1] != 'h' || offered[at + 2] != '2') continue;
     *chosen = offered + at + 1;
@@ -79,7 +79,7 @@ int choose_http2(SSL* /*ssl*/, const unsigned char** chosen, unsigned char* chos
   return SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-// A certificate that the others would refuse is better refused here, where its file is known.
+// Rejects a certificate that peers would reject, because here the error can name its file.
 Result<void> check_for_mutual_use(X509* certificate, const std::string& file,
                                   const std::string& name) {
   if (X509_check_host(certificate, name.data(), name.size(), X509_CHECK_FLAG_NO_WILDCARDS,
@@ -170,7 +170,7 @@ Result<Context> mutual_context(const OwnFiles& own, const Trust& trust) {
     GANTRY_TRY(require_trust(*ctx, trust));
     X509_VERIFY_PARAM_set_hostflags(SSL_CTX_get0_param(ctx), X509_CHECK_FLAG_NO_WILDCARDS);
     SSL_CTX_set_min_proto_version(ctx, TLS1_3_VERSION);
-    SSL_CTX_set_num_tickets(ctx, 0);  // every connection shows its certificate
+    SSL_CTX_set_num_tickets(ctx, 0);  // no resumption, so every connection presents its certificate
     return context;
   };
   return Context::from({own.certificate, own.key, trust.authorities}, read);

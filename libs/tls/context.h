@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one side of a TLS connection shows, and whom it trusts. New connections follow changes of
-// the files; open connections stay as they are. Any thread.
+// The certificate that one side of a TLS connection presents, and the CAs that it trusts. New
+// connections pick up changes to the files; open connections are unaffected. Thread-safe.
 #pragma once
 
 #include <memory>
@@ -13,41 +13,41 @@ struct ssl_ctx_st;
 
 namespace gantry::tls {
 
-// The first byte of a client that speaks TLS. No request of remoting or HTTP begins with it.
+// The first byte that a TLS client sends. No remoting or HTTP request begins with it.
 inline constexpr char kHandshakeByte = 0x16;
 
 struct OwnFiles {
-  std::string certificate;  // PEM, with the certificates between it and its authority
+  std::string certificate;  // PEM, followed by any intermediate certificates
   std::string key;          // PEM
 };
 
 // Brokers and NameServers are often known by addresses that no certificate names. So a certificate
 // is compared with `name`, never with the address that was dialled.
 struct Trust {
-  std::string authorities{};  // a PEM file; empty: those of the system, which requires a name
-  std::string name{};         // empty: any certificate of those authorities
-  bool anybody = false;       // nothing is checked
+  std::string authorities{};  // a PEM file; if empty, the system's CAs, and `name` is required
+  std::string name{};         // if empty, any certificate from those CAs is accepted
+  bool anybody = false;       // disables verification
 
-  // `whom` as people write it: a file, "system" or "any".
+  // `whom` is the configured value: a file, "system" or "any".
   static Trust of(const std::string& whom, const std::string& name);
 };
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;
-using Context = secrets::Reloadable<SslContext>;  // empty: no TLS
+using Context = secrets::Reloadable<SslContext>;  // empty if TLS is off
 
 // Errors name the file.
 Result<Context> server_context(const OwnFiles& own);
-// The same, but empty without a certificate.
+// Like server_context(), but returns an empty context if no certificate is configured.
 Result<Context> optional_server_context(const OwnFiles& own);
-// Offers HTTP/2 (ALPN). Without files it shows a certificate that it makes itself: that is for
-// clients which insist on TLS but check nothing.
+// Offers HTTP/2 (ALPN). Without files it presents a certificate that it generates, for clients that
+// insist on TLS but verify nothing.
 Result<Context> http2_server_context(const OwnFiles& own);
 Result<Context> client_context(const Trust& trust);
-// For both ends of a connection between equals. Each must show a certificate with exactly the name
-// of `trust`; wildcards do not count.
+// Mutual TLS, for both ends of a connection between peers. Each must present a certificate with
+// exactly the name in `trust`; wildcards do not count.
 Result<Context> mutual_context(const OwnFiles& own, const Trust& trust);
 
-// For libraries that make their own context.
+// Applies `trust` to a context that another library has created.
 Result<void> require_trust(ssl_ctx_st& context, const Trust& trust);
 
 }  // namespace gantry::tls

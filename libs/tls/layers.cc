@@ -66,7 +66,7 @@ class TlsStream final : public net::ByteStream {
     if (moved.bytes == 0) return moved;
     if (room.front() == kHandshakeByte) {
       const std::string_view hello(room.data(), moved.bytes);
-      // Members of a broker set, who show certificates, must not wait behind clients.
+      // Members of a broker set, which present certificates, must not wait behind clients.
       if (SSL_CTX_get_verify_mode(context_.get().get()) != SSL_VERIFY_NONE) {
         session_ = std::make_unique<Session>(*context_.get(), Session::Side::kServer, *inner_,
                                              std::string(hello));
@@ -96,7 +96,7 @@ class TlsStream final : public net::ByteStream {
   std::optional<OffloadedHandshake> handshake_;
   bool is_settled_ = false;  // the handshake is over, or there will be none
   bool is_closed_ = false;
-  Ready writer_;  // waits until it is settled
+  Ready writer_;  // waits for is_settled_
 };
 
 net::StreamLayer layer_of(Context context, Role role) {

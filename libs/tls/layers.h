@@ -10,8 +10,8 @@
 
 namespace gantry::tls {
 
-// For connections that we accept. With `plain_too`, the peer's first byte decides whether TLS is
-// spoken, so both kinds of peers may use one port.
+// For accepted connections. With `plain_too`, the peer's first byte selects TLS or plain text, so
+// both kinds of peers can use one port.
 net::StreamLayer server_layer(Context context, bool plain_too);
 // For connections that we dial.
 net::StreamLayer client_layer(Context context);

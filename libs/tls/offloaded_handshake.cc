@@ -17,7 +17,7 @@ std::string_view OffloadedHandshake::advance(std::span<char> room) {
   }
   if (!session_->failure().empty()) return session_->failure();
   if (!unsent_.empty() || session_->is_established()) return {};
-  // Thousands of connections may wait for their step, each with what it has received.
+  // Small, because thousands of connections may be queued, each holding the bytes it has received.
   constexpr std::size_t kStepBytesMax = 4096;
   const auto [got, failure] = stream_.read(room.first(std::min(room.size(), kStepBytesMax)));
   received_.assign(room.data(), got);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/tls. A step of a handshake computes for up to several milliseconds, and the
-// client chooses how long. So the loop only moves the bytes, and another thread computes
-// (Loop::offload). Established connections are served meanwhile.
+// Private to libs/tls. A handshake step takes up to several milliseconds of CPU time, depending on
+// the client's choices. So the loop only does the I/O, and another thread computes (Loop::offload).
+// Established connections are served meanwhile.
 #pragma once
 
 #include <atomic>
@@ -20,19 +20,19 @@ namespace gantry::tls {
 
 class OffloadedHandshake {
  public:
-  // `received`: the client's first bytes. `stream` must outlive this object and the session.
+  // `received` has the client's first bytes. `stream` must outlive this object and the session.
   OffloadedHandshake(runtime::Loop& loop, SslContext context, net::ByteStream& stream,
                      std::string_view received)
       : loop_(loop), context_(std::move(context)), stream_(stream), received_(received) {}
 
-  // Sends and receives what it can, with `room` as its buffer. Returns why it has failed, if it
-  // has.
+  // Sends and receives as much as possible, with `room` as its buffer. Returns the reason for a
+  // failure, or an empty string.
   std::string_view advance(std::span<char> room);
   // Null until the handshake is complete. Afterwards, this object is of no further use.
   std::unique_ptr<Session> take_session();
-  // Runs `ready` when advance() can get further. `ready` must keep this object alive.
+  // Runs `ready` when advance() can make progress. `ready` must keep this object alive.
   void when_ready(net::ByteStream::Ready ready);
-  // The connection is closed, so a step that still waits is skipped.
+  // Call it when the connection is closed. A step that is still queued is then skipped.
   void cancel() { is_cancelled_ = true; }
 
  private:
@@ -41,7 +41,7 @@ class OffloadedHandshake {
   runtime::Loop& loop_;
   const SslContext context_;
   net::ByteStream& stream_;
-  std::unique_ptr<Session> session_;  // made by the first step, because that takes time too
+  std::unique_ptr<Session> session_;  // created by the first step, because that is slow too
   std::string received_, unsent_;
   bool is_computing_ = false;  // the session and both strings belong to the other thread
   std::atomic<bool> is_cancelled_ = false;

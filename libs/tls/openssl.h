@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What all callers of OpenSSL's C interface need.
+// Helpers for callers of OpenSSL's C interface.
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@ struct FreeWith {
 template <class T, auto Free>
 using Owned = std::unique_ptr<T, FreeWith<Free>>;
 
-// What OpenSSL says of this thread's last error; `otherwise` if it says nothing.
+// Returns OpenSSL's message for this thread's last error, or `otherwise` if there is none.
 std::string openssl_error(std::string_view otherwise);
 
 }  // namespace gantry::tls

@@ -16,10 +16,10 @@ namespace gantry::tls {
 namespace {
 
 constexpr Logger kLog("tls");
-constexpr std::size_t kRecordBytes = 16U << 10;  // of TLS, at most
+constexpr std::size_t kRecordBytes = 16U << 10;  // the largest TLS record
 
-// The next bytes of `pieces` behind `skip`, as many as a record holds. Small pieces are put
-// together, so that each does not become a record.
+// Returns up to one record's worth of `pieces`, after the first `skip` bytes. Small pieces are
+// combined, so that each does not become its own record.
 std::string_view next_record(std::span<const std::string_view> pieces, std::size_t skip) {
   while (!pieces.empty() && skip >= pieces.front().size()) {
     skip -= pieces.front().size();
@@ -139,7 +139,7 @@ Session::Moved Session::read(std::span<char> room) {
       return {.bytes = total};
     }
   }
-  // OpenSSL may hold bytes of which the stream says nothing any more.
+  // OpenSSL may have buffered bytes for which the stream will not signal readiness.
   has_more_ = true;
   if (total == 0) return {.failure = failure_};
   return {.bytes = total};
