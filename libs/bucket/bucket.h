@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Objects by name, in S3-compatible storage or in a directory. All calls block. Any thread.
+// Named objects, in S3-compatible storage or in a directory. Blocking and thread-safe.
 #pragma once
 
 #include <atomic>
@@ -25,17 +25,17 @@ struct Object {
 class Bucket {
  public:
   virtual ~Bucket() = default;
-  // Afterwards the object is durable. It is never there in part.
+  // The write is atomic, and the object is durable when this returns.
   virtual Result<void> put(const std::string& name, std::string_view bytes) = 0;
-  // kNotFound: there is no such object.
+  // Fails with kNotFound if there is no such object.
   virtual Result<std::string> get(const std::string& name) = 0;
-  // The same for a part. kCorrupt: the object is shorter.
+  // Like get(), for a byte range. Fails with kCorrupt if the object is too short.
   virtual Result<std::string> get_range(const std::string& name, std::int64_t at,
                                         std::int64_t bytes) = 0;
   virtual Result<bool> has(const std::string& name) = 0;
   // Succeeds if there is no such object.
   virtual Result<void> remove(const std::string& name) = 0;
-  // All objects below `folder`, which is empty or ends with '/', by their full names in order.
+  // Lists all objects below `folder`, sorted by full name. `folder` is empty or ends with '/'.
   virtual Result<std::vector<Object>> list(const std::string& folder) = 0;
   virtual Result<void> remove_folder(const std::string& folder);
   // Whether calls mostly wait for a server, so that several at a time are faster.
@@ -44,7 +44,7 @@ class Bucket {
 
 // Looks up an environment variable.
 using Variables = std::function<std::optional<std::string>(const char* name)>;
-// Waits for that long, which may be 0. False: the caller has cancelled all requests.
+// Sleeps for the given time, which may be 0. Returns false if all requests have been cancelled.
 using Pause = std::function<bool(std::chrono::milliseconds)>;
 
 // Counts every attempt of a request to S3.
@@ -56,16 +56,16 @@ struct Traffic {
 struct Options {
   Variables variables;  // the server and the credentials: docs/operations/object-storage.md
   Pause pause;
-  std::chrono::milliseconds retry_for{60'000};         // no attempt begins later
-  std::chrono::milliseconds attempt_timeout{300'000};  // of a whole transfer
+  std::chrono::milliseconds retry_for{60'000};         // no retry starts after this time
+  std::chrono::milliseconds attempt_timeout{300'000};  // for a whole transfer
   Traffic* traffic = nullptr;
 };
 
-// `place`: a directory, or s3://BUCKET/PREFIX. The result is its folder `set`. Sends no request.
+// Opens the folder `set` of `place`, which is a directory or s3://BUCKET/PREFIX. Sends no request.
 Result<std::unique_ptr<Bucket>> open_bucket(std::string place, const std::string& set,
                                             Options options);
 
-// The same for the place itself.
+// Like open_bucket(), but opens `place` itself.
 Result<std::unique_ptr<Bucket>> open_place(std::string place, Options options);
 // Every call fails with `error`.
 std::unique_ptr<Bucket> unusable_bucket(Error error);

@@ -52,7 +52,7 @@ Result<std::string> ask_service(HttpTransfers& http, const HttpRequest& request)
   auto response = GANTRY_TRY(http.send(request));
   if (response.status == 200) return std::move(response.body);
   const std::string code = xml_text(response.body, "Code");
-  // STS also calls a token invalid when it cannot reach its issuer. An expired one is read again.
+  // STS also calls a token invalid if it cannot reach the issuer. An expired token is reread.
   const bool is_transient = is_transient_reply(response.status, code) ||
                             code == "IDPCommunicationError" || code == "InvalidIdentityToken" ||
                             code.starts_with("ExpiredToken");
@@ -61,7 +61,7 @@ Result<std::string> ask_service(HttpTransfers& http, const HttpRequest& request)
                                 code, xml_text(response.body, "Message")));
 }
 
-// `field` finds a member of the service's response.
+// `field` looks up a field of the service's response.
 Result<Credentials> temporary(const std::string& url, const char* token_name, const auto& field) {
   std::tm expiry{};
   const bool has_expiry =

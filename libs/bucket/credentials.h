@@ -12,13 +12,13 @@ namespace gantry::bucket {
 
 struct Credentials {
   std::string key_id, secret, token;
-  std::int64_t expires_s = 0;  // Unix time; 0: they are read again for every request
-  bool is_fixed = false;       // from the environment, so reading them again gives the same ones
+  std::int64_t expires_s = 0;  // Unix time; if 0, they are reread for every request
+  bool is_fixed = false;       // from the environment, so rereading cannot change them
 };
 
 // The first of these variables that is set and not empty, without surrounding blanks.
 std::string first_variable(const Variables& variables, std::initializer_list<const char*> names);
-// Its value without a final '/'; kInvalidArgument unless it is http[s]://HOST[:PORT].
+// Returns the variable without a final '/'. kInvalidArgument unless it is http[s]://HOST[:PORT].
 Result<std::string> endpoint_of(const Variables& variables, const char* name,
                                 const std::string& otherwise);
 
@@ -26,13 +26,13 @@ class CredentialSource {
  public:
   using Read = std::function<Result<Credentials>(HttpTransfers&)>;
 
-  // Only services that the variables name are ever asked. Sends no request.
+  // The result contacts only the services that the variables name. Sends no request itself.
   static Result<Read> choose(const Variables& variables, const std::string& region);
   explicit CredentialSource(Read read) : read_(std::move(read)) {}
 
   // Temporary credentials are renewed at half their lifetime.
   Result<Credentials> get(HttpTransfers& http);
-  // The server has rejected them.
+  // Call it when the server has rejected the credentials.
   void invalidate();
 
  private:

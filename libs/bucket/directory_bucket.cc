@@ -18,7 +18,7 @@ class DirectoryBucket final : public Bucket {
   Result<void> put(const std::string& name, std::string_view bytes) override {
     if (!files_.exists(path_).value_or(false)) {
       GANTRY_TRY(io::create_directories_durably(files_, path_));
-      // It will contain passwords. Some file systems have no permissions.
+      // The directory will contain passwords. Ignore errors: some file systems have no permissions.
       std::error_code ignored;
       std::filesystem::permissions(path_, std::filesystem::perms::owner_all, ignored);
     }

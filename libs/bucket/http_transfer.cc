@@ -109,7 +109,7 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
     headers = curl_slist_append(headers, fmt::format("{}: {}", name, value).c_str());
   }
   curl_easy_setopt(curl, CURLOPT_URL, request.url.c_str());
-  curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);  // as it is signed
+  curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);  // the path must stay as it was signed
   curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
   curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
   curl_easy_setopt(curl, CURLOPT_PROXY, "");
@@ -138,7 +138,7 @@ Result<HttpResponse> HttpTransfers::send(const HttpRequest& request) {
     const std::scoped_lock lock(mutex_);
     idle_.push_back(curl);
   }
-  // A server that refuses a request may close the connection before it has read the body.
+  // A server that rejects a request may close the connection before it has read the body.
   const bool is_refusal =
       status >= 300 && code != CURLE_PARTIAL_FILE &&
       (!transfer.response.body.empty() || transfer.response.headers.contains("location"));

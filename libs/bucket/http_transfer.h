@@ -32,13 +32,14 @@ struct HttpResponse {
 
 class HttpTransfers {
  public:
-  // `ca_bundle`: a PEM file; empty: the system's.
+  // `ca_bundle` is a PEM file. If it is empty, the system's CAs are used.
   HttpTransfers(std::string ca_bundle, std::chrono::milliseconds timeout, Pause pause);
   ~HttpTransfers();
   HttpTransfers(const HttpTransfers&) = delete;
   HttpTransfers& operator=(const HttpTransfers&) = delete;
 
-  // Any status is a result. kUnavailable: the connection failed. kIo: a retry would not help.
+  // Succeeds for any HTTP status. Fails with kUnavailable if the connection failed, and with kIo if
+  // a retry would not help.
   Result<HttpResponse> send(const HttpRequest& request);
 
  private:

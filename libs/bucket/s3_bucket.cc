@@ -30,9 +30,9 @@ struct S3Address {
   std::string endpoint, bucket;
   std::string scheme, host;  // "https://"; with the port and, if virtual-hosted, the bucket
   std::string root;          // "/BUCKET" in path style
-  std::string prefix;        // of all keys, with a final '/'
+  std::string prefix;        // for all keys; ends with '/'
   std::string region;
-  Headers encryption;  // of each PUT
+  Headers encryption;  // sent with each PUT
 };
 
 struct S3Request {
@@ -42,11 +42,11 @@ struct S3Request {
   Headers headers{};
   std::string_view body{};
   std::size_t expected_bytes = 0;
-  // Examines a successful response. kUnavailable repeats the request.
+  // Validates a successful response. If it returns kUnavailable, the request is retried.
   std::function<Result<void>(HttpResponse&)> accept{};
 };
 
-// What the earlier attempts of a request have changed.
+// The adjustments that earlier attempts have made to a request.
 struct S3Attempt {
   std::string origin, path;
   bool uses_crc = false;  // instead of a signed hash of the body
@@ -220,7 +220,7 @@ class S3Bucket final : public Bucket {
     return true;
   }
 
-  // Decides whether the request is repeated.
+  // Decides whether the request is retried.
   ErrorCode classify(const HttpRequest& request, const HttpResponse& response,
                      const Credentials& keys, S3Attempt& attempt) {
     const std::string code = xml_text(response.body, "Code");
@@ -253,7 +253,7 @@ class S3Bucket final : public Bucket {
       return ErrorCode::kUnavailable;
     }
     const bool is_transient = is_transient_reply(status, code);
-    // Some servers know no CRC, and a bucket's policy may demand a signed body.
+    // Some servers do not support CRCs, and a bucket's policy may require a signed body.
     if (attempt.uses_crc && !is_bad_key && (status == 400 || status == 403 || status == 501) &&
         (!is_transient || code == "XAmzContentSHA256Mismatch")) {
       attempt.uses_crc = false;

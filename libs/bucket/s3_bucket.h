@@ -6,7 +6,7 @@
 
 namespace gantry::bucket {
 
-// `place`: BUCKET/PREFIX.
+// `place` is BUCKET/PREFIX.
 Result<std::unique_ptr<Bucket>> open_s3_bucket(const std::string& place, Options options);
 
 }  // namespace gantry::bucket

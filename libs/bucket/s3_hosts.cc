@@ -16,7 +16,7 @@ bool skip_prefix(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-// With its port, unless that is the default.
+// Returns the host, with its port unless that is the default.
 std::string host_of(std::string_view origin) {
   const std::string_view port = origin.starts_with("https://") ? ":443" : ":80";
   if (origin.ends_with(port)) origin.remove_suffix(port.size());

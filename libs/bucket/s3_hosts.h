@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/bucket: which hosts get requests. Pure functions.
+// Private to libs/bucket: decides which hosts may receive requests. Pure functions.
 #pragma once
 
 #include <string>

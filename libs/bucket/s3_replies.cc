@@ -21,7 +21,7 @@ std::string_view root_of(std::string_view xml) {
   return {};
 }
 
-// For elements in which case and blanks do not matter.
+// For elements in which case and whitespace do not matter.
 std::string xml_word(std::string_view xml, std::string_view name) {
   std::string word = lower_case(xml_text(xml, name));
   std::erase_if(word, [](char c) { return c <= ' '; });
@@ -51,7 +51,7 @@ bool is_error_page(std::string_view body) {
 Result<void> cut_to_range(HttpResponse& response, std::int64_t at, std::int64_t bytes) {
   std::string& body = response.body;
   const std::int64_t size = std::ssize(body);
-  std::int64_t first = -1, total = -1;  // of the body in the object, and of the object; -1: unknown
+  std::int64_t first = -1, total = -1;  // the body's offset and the object's size; -1 if unknown
   const std::string_view range = response.header("content-range");
   if (!range.empty()) {  // "bytes FIRST-LAST/TOTAL", whatever the status is
     const std::string_view numbers = range.substr(range.find_first_of(" =") + 1);

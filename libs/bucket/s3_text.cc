@@ -28,7 +28,7 @@ std::string digest_of(const EVP_MD* kind, std::string_view bytes) {
   return {digest.data(), digest.data() + size};
 }
 
-// What `&name;` stands for, in UTF-8. Empty: it is no entity.
+// Decodes the entity `&name;` to UTF-8. Returns an empty string if it is not an entity.
 std::string entity_text(std::string_view name) {
   for (const auto& [known, text] :
        {std::pair("amp", "&"), std::pair("lt", "<"), std::pair("gt", ">"), std::pair("quot", "\""),
