@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rules as RocketMQ's tools write them, and back. Pure functions.
+// Converts rules to and from the format of RocketMQ's tools. Pure functions.
 #pragma once
 
 #include <string_view>
@@ -11,10 +11,10 @@
 
 namespace gantry::access {
 
-// The user of "User:alice"; empty: it is another subject, or none.
+// Returns "alice" for "User:alice". Empty if `subject` does not name a user.
 std::string_view user_of_subject(std::string_view subject);
 
-// kInvalidArgument says what is wrong with the first rule that is.
+// Fails with kInvalidArgument, which describes the first invalid rule.
 Result<std::vector<Rule>> rules_of(const protocol::AclInfo& info);
 protocol::AclInfo info_of(const User& user);
 

@@ -15,7 +15,7 @@ namespace {
 struct Range {
   int family = 0;
   std::array<unsigned char, 16> address{};
-  int bits = 0;  // that count
+  int bits = 0;  // the prefix length
 };
 
 constexpr int bits_of(int family) { return family == AF_INET ? 32 : 128; }

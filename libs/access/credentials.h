@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A user's name and password, as a configuration has them.
+// A user's name and password, as given in a configuration.
 #pragma once
 
 #include <string>
@@ -13,19 +13,19 @@ namespace gantry::access {
 
 struct Credentials {
   std::string user, password;
-  std::vector<std::string> also_accepted{};  // other passwords, while one replaces another
+  std::vector<std::string> also_accepted{};  // other passwords, during a rotation
 
   bool empty() const { return user.empty(); }
   bool operator==(const Credentials&) const = default;
 };
 
-// `text`: {"username":"…","password":"…"} or {"accessKey":"…","secretKey":"…"}, as RocketMQ writes
-// them, or the absolute path of a directory with the files `username` and `password`, which a
-// mounted Secret is. That file may have several passwords, one per line. An empty text means none.
-// Errors name the `key`.
+// `text` is {"username":"…","password":"…"} or {"accessKey":"…","secretKey":"…"}, as in RocketMQ,
+// or the absolute path of a directory, such as a mounted Secret, with the files `username` and
+// `password`. The latter may have several passwords, one per line. An empty `text` means no
+// credentials. Errors name the `key`.
 Result<Credentials> read_credentials(std::string_view key, std::string_view text);
 
-// The same, but changes of the directory take effect.
+// Like read_credentials(), but reloads the directory when it changes.
 using LiveCredentials = secrets::Reloadable<Credentials>;
 Result<LiveCredentials> follow_credentials(const std::string& key, const std::string& text);
 

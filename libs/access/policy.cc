@@ -12,7 +12,7 @@
 namespace gantry::access {
 namespace {
 
-// In the order in which they are written.
+// In the order in which they are printed.
 constexpr std::array<std::pair<std::string_view, Actions>, 8> kActionNames = {{{"All", kAll},
                                                                                {"Pub", kPub},
                                                                                {"Sub", kSub},
@@ -55,7 +55,7 @@ bool counts(const Rule& rule, const Wanted& wanted, std::string_view address) {
          });
 }
 
-// The larger, the closer.
+// Ranks a rule. A larger value means a more specific match.
 auto closeness(const Rule& rule) {
   return std::tuple(!rule.by_default, rule.resource.kind != Kind::kAny, rule.resource.match,
                     rule.resource.name.size(), !rule.allows);

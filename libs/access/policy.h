@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Users, and what they may do, as RocketMQ's access control (ACL 2.0) has it. Plain values and pure
+// Users and their permissions, as in RocketMQ's access control (ACL 2.0). Plain values and pure
 // functions.
 #pragma once
 
@@ -11,7 +11,7 @@
 
 namespace gantry::access {
 
-// A set of them. Whoever wants one of several gets it if a rule has one of these.
+// A bit set. A request for several actions matches a rule that has any one of them.
 using Actions = std::uint8_t;
 inline constexpr Actions kPub = 1, kSub = 2, kCreate = 4, kUpdate = 8, kDelete = 16, kGet = 32,
                          kList = 64, kAll = 128;
@@ -19,7 +19,7 @@ inline constexpr Actions kPub = 1, kSub = 2, kCreate = 4, kUpdate = 8, kDelete =
 enum class Kind : std::uint8_t { kAny, kCluster, kNamespace, kTopic, kGroup };
 enum class Match : std::uint8_t { kAny, kPrefix, kName };
 
-// What a rule is about: `*`, `Topic:*`, `Topic:orders-*`, `Group:billing`.
+// The target of a rule: `*`, `Topic:*`, `Topic:orders-*`, `Group:billing`.
 struct Resource {
   Kind kind = Kind::kAny;
   Match match = Match::kAny;
@@ -33,9 +33,9 @@ struct Resource {
 struct Rule {
   Resource resource;
   Actions actions = 0;
-  std::vector<std::string> sources;  // address ranges from which it counts; empty: from everywhere
+  std::vector<std::string> sources;  // the address ranges to which it applies; empty means all
   bool allows = true;
-  bool by_default = false;  // counts only where no other rule does
+  bool by_default = false;  // applies only if no other rule does
 
   bool operator==(const Rule&) const = default;
 };
@@ -49,19 +49,19 @@ struct User {
   bool operator==(const User&) const = default;
 };
 
-// Without a name: all of that kind.
+// The access that a request needs. An empty name means all resources of that kind.
 struct Wanted {
   Kind kind;
   std::string_view name;
   Actions actions;
 };
 
-// The closest rule decides: one for a name before one for a prefix, a longer prefix before a
-// shorter one, and one for everything last. Of two that are equally close, the one that denies.
+// The most specific rule decides: an exact name wins over a prefix, a longer prefix over a shorter
+// one, and a rule for everything comes last. On a tie, the rule that denies wins.
 enum class Decision : std::uint8_t { kAllowed, kDenied, kNoRule };
 Decision decide(const std::vector<Rule>& rules, const Wanted& wanted, std::string_view address);
 
-// "Pub", "Sub", … in any case; 0: there is no such action.
+// Parses "Pub", "Sub", … case-insensitively. Returns 0 for an unknown action.
 Actions action_of(std::string_view name);
 std::vector<std::string> names_of(Actions actions);
 

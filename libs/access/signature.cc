@@ -21,13 +21,13 @@
 namespace gantry::access {
 namespace {
 
-// Clients up to this one (4.9.3) leave this field out of what they sign.
+// Clients up to this version (4.9.3) omit this field from the signature.
 constexpr std::int32_t kLeavesOutUntil = 399;
 constexpr std::string_view kLeftOut = "_UNIQUE_KEY_QUERY";
 
 using Digest = std::array<unsigned char, 20>;
 
-// HMAC-SHA1 of texts that follow each other.
+// Computes the HMAC-SHA1 of concatenated strings.
 class Hmac {
  public:
   explicit Hmac(std::string_view key) : context_(EVP_MAC_CTX_new(algorithm())) {
@@ -58,7 +58,7 @@ class Hmac {
   static const unsigned char* bytes(std::string_view text) {
     return reinterpret_cast<const unsigned char*>(text.data());
   }
-  // It fails only without memory.
+  // OpenSSL fails here only if it is out of memory.
   static void check(int done) {
     if (done != 1) throw std::bad_alloc();
   }
@@ -68,7 +68,7 @@ class Hmac {
 
 using Fields = std::span<const protocol::ExtField>;
 
-// The values in the order of their keys, then the body.
+// Signs the field values in key order, and then the body.
 Digest signature(Fields fields, std::string_view body, std::int32_t version,
                  std::string_view password) {
   std::vector<std::pair<std::string_view, std::size_t>> order;
@@ -81,7 +81,7 @@ Digest signature(Fields fields, std::string_view body, std::int32_t version,
   std::ranges::sort(order);
   Hmac hmac(password);
   for (std::size_t i = 0; i < order.size(); ++i) {
-    // Of a key that comes twice, the last counts.
+    // If a key occurs twice, the last value counts.
     if (i + 1 < order.size() && order[i + 1].first == order[i].first) continue;
     hmac.add(fields[order[i].second].value);
   }
@@ -155,7 +155,7 @@ CallSignature CallSignature::parse(std::string_view authorization) {
 }
 
 bool CallSignature::is_made_with(std::string_view password, std::string_view date) const {
-  // If any text could stand for the date, the signature of a remoting request would fit as well.
+  // If any text were accepted as the date, a remoting request's signature would match too.
   const bool is_date =
       date.contains('T') && date.find_first_not_of("0123456789TZ:+-.") == std::string_view::npos;
   if (!is_date || hex.size() != 2 * sizeof(Digest)) return false;
