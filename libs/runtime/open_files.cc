@@ -9,7 +9,7 @@ namespace gantry::runtime {
 namespace {
 
 constexpr std::size_t kQueuesMin = 16, kQueuesMax = 32768;
-// New log files, key index runs, syncs, waiting HTTP requests, members, NameServers.
+// Reserved for new log files, key index runs, syncs, HTTP requests, members and NameServers.
 constexpr std::size_t kOthersMin = 256, kOthersMax = 4096;
 
 }  // namespace
@@ -25,7 +25,7 @@ OpenFileShares open_file_shares() {
   constexpr std::size_t kCustomary = 1024;
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return share_open_files(kCustomary);
-  constexpr rlim_t kMost = 1U << 30;  // RLIM_INFINITY is more than there are numbers
+  constexpr rlim_t kMost = 1U << 30;  // caps RLIM_INFINITY
   return share_open_files(static_cast<std::size_t>(std::min(limit.rlim_cur, kMost)));
 }
 

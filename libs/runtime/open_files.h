@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the file descriptors of a process are divided. Clients decide how many connections and queues
-// there are, so both are bounded. The rest is reserved for what the broker cannot do without: the
-// log, the key index, HTTP and the other members of the broker set.
+// Divides a process's file descriptors. Clients control the number of connections and queues, so
+// both are bounded. The rest is reserved for the broker's essentials: the log, the key index, HTTP
+// and the other members of the broker set.
 #pragma once
 
 #include <cstddef>
@@ -9,16 +9,16 @@
 namespace gantry::runtime {
 
 struct OpenFileShares {
-  std::size_t limit = 0;   // of the process (RLIMIT_NOFILE)
+  std::size_t limit = 0;   // the process's RLIMIT_NOFILE
   std::size_t queues = 0;  // consume queue files that are kept open
-  // Connections of clients get descriptors below this number only. The kernel gives out the lowest
-  // one that is free: whoever is no client finds those from here on free, whatever clients do.
+  // Client connections get only descriptors below this number. The kernel assigns the lowest free
+  // one, so the higher ones stay available for other uses, whatever clients do.
   std::size_t connections_below = 0;
   bool operator==(const OpenFileShares&) const = default;
 };
 
 OpenFileShares share_open_files(std::size_t limit);
-// Of this process, by the limit it has now.
+// Returns the shares for this process's current limit.
 OpenFileShares open_file_shares();
 
 }  // namespace gantry::runtime

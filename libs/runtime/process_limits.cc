@@ -17,7 +17,7 @@ namespace {
 template <class Number>
 std::optional<Number> read_number(std::istream&& file) {
   Number value{};
-  if (file >> value && value > 0) return value;  // "max" and -1: no limit
+  if (file >> value && value > 0) return value;  // "max" and -1 mean no limit
   return std::nullopt;
 }
 

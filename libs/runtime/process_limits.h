@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this process may use: CPUs and memory, cgroup v1 and v2 limits included. Read once at start.
+// The CPUs and memory that this process may use, with cgroup v1 and v2 limits. Read once at start.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@ struct ProcessLimits {
 
 ProcessLimits process_limits();
 
-// `machine`, or what the cgroups that are mounted at `root` leave of it. `own` is the text of
-// /proc/self/cgroup: the lowest limit of that cgroup and its ancestors counts. Files that are not
-// there or say nothing that can be read limit nothing. A cgroup that has files of version 2 is not
-// asked for those of version 1.
+// Returns `machine`, reduced to the limits of the cgroups mounted at `root`. `own` is the text of
+// /proc/self/cgroup; the lowest limit of that cgroup and its ancestors applies. Missing or
+// unparsable files impose no limit. If a cgroup has version 2 files, its version 1 files are
+// ignored.
 ProcessLimits within_cgroup(ProcessLimits machine, const std::string& root,
                             const std::string& own = {});
 

@@ -70,7 +70,7 @@ struct PendingCall {
     changed.notify_all();
   }
 
-  // True when the task ran to its end.
+  // Returns true if the task has run to completion.
   bool wait(std::chrono::milliseconds timeout) {
     std::unique_lock lock(mutex);
     const auto left_queue = [this] { return state != State::kQueued; };

@@ -17,7 +17,7 @@ struct Attributes {
   std::uint64_t flags = 0;
   std::int32_t nice = 0;
   std::uint32_t priority = 0;
-  std::uint64_t runtime_ns = 0;  // of an ordinary thread: its slice
+  std::uint64_t runtime_ns = 0;  // for a SCHED_OTHER thread, its time slice
   std::uint64_t deadline_ns = 0;
   std::uint64_t period_ns = 0;
 };
@@ -32,12 +32,12 @@ bool get_attributes(Attributes& attributes) {
 
 void set_time_slice(std::chrono::nanoseconds slice) {
   Attributes attributes;
-  // Only threads of the ordinary class: whoever chose another one for us meant it.
+  // Change only SCHED_OTHER threads. Any other policy was chosen deliberately.
   if (!get_attributes(attributes) || attributes.policy != SCHED_OTHER) return;
-  // The flag would also take a negative nice value from threads that are started.
+  // The flag would also reset a negative nice value in new threads.
   attributes.flags = attributes.nice < 0 ? 0 : kResetOnFork;
   attributes.runtime_ns = static_cast<std::uint64_t>(slice.count());
-  ::syscall(SYS_sched_setattr, 0, &attributes, 0);  // refused: the usual slice is kept
+  ::syscall(SYS_sched_setattr, 0, &attributes, 0);  // on failure, the default slice stays
 }
 
 std::chrono::nanoseconds time_slice() {

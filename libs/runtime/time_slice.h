@@ -6,16 +6,16 @@
 
 namespace gantry::runtime {
 
-// Gives the calling thread a time slice of its own. Linux (6.12 and later) lets a waking thread
-// with a short slice go before running ones with longer slices; it gets no more CPU time for that.
-// Needs no privilege. Threads started by the calling one have the usual slice. Where the kernel
-// knows no such slices, or a sandbox forbids the call, nothing changes.
+// Sets the calling thread's time slice. Linux 6.12 and later lets a waking thread with a short
+// slice preempt threads with longer ones, without giving it more CPU time. Needs no privilege.
+// Threads that the caller starts get the default slice. Does nothing if the kernel lacks the
+// feature or a sandbox forbids the call.
 void set_time_slice(std::chrono::nanoseconds slice);
 
-// The calling thread's slice; 0 where the kernel does not tell.
+// Returns the calling thread's slice, or 0 if the kernel does not report it.
 std::chrono::nanoseconds time_slice();
 
-// When processors are short, the calling thread gets about a third of the time that others get.
+// Under CPU contention, the calling thread then gets about a third of the time that others get.
 void lower_priority();
 
 }  // namespace gantry::runtime

@@ -13,8 +13,8 @@ namespace {
 
 using boost::asio::steady_timer;
 
-// Shared with the pending handler, because Asio cannot take back a handler that is already queued:
-// `active` decides, not the handler's error code.
+// Shared with the pending handler, because Asio cannot cancel a handler that is already queued. So
+// `active` decides whether the task runs, not the handler's error code.
 struct State {
   explicit State(boost::asio::io_context& io) : timer(io) {}
   steady_timer timer;
@@ -72,7 +72,7 @@ class AsioTimer final : public Timer {
     state_->active = false;
     state_->timer.cancel();
     if (state_->running) return;  // fire() drops the task when it has returned
-    // Moved out first: destroying what the task holds may reach this timer again.
+    // Move the task out first, because destroying its captures may re-enter this timer.
     const Shard::Task dropped = std::move(state_->task);
     state_->task = nullptr;
   }

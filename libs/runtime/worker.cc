@@ -35,7 +35,7 @@ void Worker::wake(std::unique_lock<std::mutex>& lock) {
 
 bool Worker::has_thread() {
   if (thread_.joinable()) return true;
-  if (borrowed_) return false;  // tasks would run side by side
+  if (borrowed_) return false;  // tasks would run concurrently
   try {
     thread_ = std::thread([this] { run(); });
     return true;
@@ -53,7 +53,7 @@ void Worker::post(Task task) {
   {
     std::unique_lock lock(mutex_);
     tasks_.push_back(std::move(task));
-    if (!has_thread() && std::exchange(borrowed_, true)) return;  // it comes behind the others
+    if (!has_thread() && std::exchange(borrowed_, true)) return;  // another caller will run it
     if (!borrowed_) return wake(lock);
   }
   run_here();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The TaskRunner of a real loop: one thread. If the system cannot create a thread, the caller of
-// post() runs the task itself: callers then wait, but no work is lost and the process goes on. The
-// next task tries to create the thread again.
+// The TaskRunner of a real loop, with one thread. If the thread cannot be created, the caller of
+// post() runs the task itself. Callers then block, but no work is lost and the process keeps
+// running. The next post() retries creating the thread.
 #pragma once
 
 #include <semaphore.h>
@@ -25,7 +25,7 @@ class Worker final : public TaskRunner {
   void post(Task task) override;
 
  private:
-  bool has_thread();  // makes it if need be; mutex_ is held
+  bool has_thread();  // starts the thread if needed; requires mutex_
   void wake(std::unique_lock<std::mutex>& lock);
   void run();
   void run_here();
@@ -37,7 +37,7 @@ class Worker final : public TaskRunner {
   bool is_asleep_ = false;  // the thread needs a post of wake_
   std::deque<Task> tasks_;
   bool stopping_ = false;
-  bool borrowed_ = false;  // somebody who posted a task is doing what is queued
+  bool borrowed_ = false;  // a caller of post() is running the queued tasks
   std::thread thread_;
 };
 
