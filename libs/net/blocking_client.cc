@@ -19,8 +19,8 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t kAnswerBufferBytes = 64U << 10;
 
-// Runs `start` on the shard with a function that takes the result, and waits for it. What runs on
-// the shard always comes to a result: dialling and calls have time limits of their own.
+// Runs `start` on the shard with a completion callback, and waits for the result. It needs no
+// timeout, because dialling and calls have their own.
 template <class T, class Start>
 Result<T> await(runtime::Shard& shard, Start start) {
   std::promise<Result<T>> promise;
@@ -40,7 +40,7 @@ struct BlockingClient::Impl {
     ConnectionLimits limits;
     limits.read_buffer_bytes = kAnswerBufferBytes;
     limits.layer = std::move(security.layer);
-    set = std::make_shared<ConnectionSet>(shard, refuse, limits);  // the shard does not run yet
+    set = std::make_shared<ConnectionSet>(shard, refuse, limits);  // the shard is not running yet
     shard.start();
   }
   ~Impl() {

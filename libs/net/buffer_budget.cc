@@ -12,7 +12,7 @@ constexpr Logger kLog("net");
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// A peer that reads takes something more often than this, also far away.
+// A peer that is reading makes progress more often than this, even over a high-latency link.
 constexpr milliseconds kStuck{500};
 constexpr milliseconds kLookAgain{20};
 
@@ -38,7 +38,7 @@ void BufferBudget::set_bytes_max(std::size_t bytes_max) {
   keep_within_budget();
 }
 
-// An eighth at once, so that looking at everybody is rare.
+// Frees an eighth of the budget at a time, so that scans of all holders are rare.
 void BufferBudget::keep_within_budget() {
   if (bytes_ > bytes_max_ && !freeing_) free_down_to(bytes_max_ - bytes_max_ / 8, milliseconds(0));
 }
@@ -62,7 +62,7 @@ void BufferBudget::free_down_to(std::size_t bytes, steady_clock::duration stuck_
     for (BufferHolder* const holder : holders_) {
       const auto [held, time] = holder->stuck(now);
       if (held == 0 || time < stuck_min) continue;
-      // What has come this very moment counts by its size.
+      // Count at least 1 ms, so that holders that have just made progress are ranked by size.
       const std::chrono::duration<double> counted =
           std::max<steady_clock::duration>(time, milliseconds(1));
       worst.emplace_back(static_cast<double>(held) * counted.count(), holder);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the memory that all connections of a process hold together: frames that have not arrived
-// completely, and output that peers do not read. A connection that makes progress keeps its memory.
-// When the budget is exceeded, the connections that hold most and have stalled longest are closed.
+// Limits the memory that all connections of a process hold together: incomplete frames, and output
+// that peers do not read. A connection that makes progress keeps its memory. When the budget is
+// exceeded, the connections that hold most and have stalled longest are closed.
 //
-// Connections say what they hold when that has changed, once per read or write and not per byte.
-// Belongs to one shard and outlives its connections.
+// Connections report changes in their memory once per read or write, not per byte. The budget
+// belongs to one shard and outlives its connections.
 #pragma once
 
 #include <algorithm>
@@ -25,15 +25,15 @@ class BufferHolder {
   BufferHolder(const BufferHolder&) = delete;
   BufferHolder& operator=(const BufferHolder&) = delete;
 
-  // How long nothing has moved of what it holds.
+  // The bytes that a holder has, and how long they have made no progress.
   struct Stuck {
     std::size_t bytes = 0;
     std::chrono::steady_clock::duration time{};
   };
   virtual Stuck stuck(Time now) const = 0;
-  // Gives back memory that holds nothing.
+  // Frees unused buffer capacity.
   virtual void shrink() = 0;
-  // Frees everything at once and closes the connection; its callbacks come later.
+  // Frees all buffers at once and closes the connection. Its callbacks run later.
   virtual void drop() = 0;
 
  protected:
@@ -42,13 +42,13 @@ class BufferHolder {
  private:
   friend class BufferBudget;
   std::size_t held_ = 0;
-  std::size_t place_ = 0;  // in BufferBudget::holders_, while held_ > 0
+  std::size_t place_ = 0;  // index in BufferBudget::holders_, while held_ > 0
 };
 
-// The largest frame and its answer fit into this.
+// Large enough for the largest frame and its response.
 inline constexpr std::size_t kClientBufferBytesMin = 48U << 20;
 
-// What clients' connections get of the memory that the process may use.
+// Returns the part of the process's memory that client connections may use.
 inline std::size_t client_buffer_bytes(std::int64_t memory_bytes) {
   return std::max(static_cast<std::size_t>(memory_bytes / 4), kClientBufferBytesMin);
 }
@@ -59,14 +59,14 @@ class BufferBudget {
   BufferBudget(const BufferBudget&) = delete;
   BufferBudget& operator=(const BufferBudget&) = delete;
 
-  // All that `holder` has now; 0 before it goes. Above the budget, holders are dropped, and this
-  // one may be among them.
+  // Records the total that `holder` has; report 0 before destroying it. If the budget is exceeded,
+  // holders are dropped, possibly including this one.
   void note(BufferHolder& holder, std::size_t bytes) {
     if (bytes != holder.held_) change(holder, bytes);
   }
   // Whether `bytes` more fit the budget. Drops only stalled holders; the others free memory soon.
   bool ensure_capacity(std::size_t bytes);
-  // Drops holders if they have more than that.
+  // Drops holders if their total exceeds the new limit.
   void set_bytes_max(std::size_t bytes_max);
 
   std::size_t bytes() const { return bytes_; }
@@ -83,7 +83,7 @@ class BufferBudget {
   std::uint64_t dropped_ = 0;
   bool freeing_ = false;
   std::vector<BufferHolder*> holders_;
-  BufferHolder::Time looked_{};  // for those that are stuck
+  BufferHolder::Time looked_{};  // the last scan for stalled holders
   RateLimit warn_rate_{1000};
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: bytes of a frame that has not arrived completely. Owns nothing while empty;
-// grows without zeroing.
+// Private to libs/net: a buffer for an incomplete frame. It holds no memory while empty, and grows
+// without zeroing.
 #pragma once
 
 #include <cstddef>
@@ -30,13 +30,13 @@ class ByteBuffer {
   std::span<char> bytes() { return {data_.get() + begin_, size_}; }
 
   void assign(const char* data, std::size_t size);
-  // Room for at least `room` more bytes behind the present ones; follow with grow_by().
+  // Returns space for at least `room` more bytes after the current ones. Then call grow_by().
   std::span<char> prepare(std::size_t room);
   void grow_by(std::size_t n) { size_ += n; }
   // Removes the first `n` bytes. The rest is copied only once it needs less than a quarter of the
   // memory, so the cost of many calls is linear.
   void drop_front(std::size_t n);
-  // Gives the memory back.
+  // Frees the memory.
   void reset();
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bytes of one connection, in both directions. Connections read and write through it, so that a
-// layer can lie between the socket and the frames (TLS). No call waits. Belongs to one loop.
+// The non-blocking, bidirectional byte stream of one connection. The interface lets a layer such as
+// TLS sit between the socket and the framing. Belongs to one loop.
 #pragma once
 
 #include <cassert>
@@ -21,8 +21,8 @@ namespace gantry::net {
 class ByteStream {
  public:
   struct Moved {
-    std::size_t bytes = 0;       // 0 without a failure: there is nothing to move now
-    std::string_view failure{};  // why no more will come or go this way; until the next call
+    std::size_t bytes = 0;       // 0 without a failure means that the call would block
+    std::string_view failure{};  // why this direction has ended; valid until the next call
   };
   using Ready = std::move_only_function<void()>;
 
@@ -30,7 +30,7 @@ class ByteStream {
 
   virtual Moved read(std::span<char> room) = 0;
   virtual Moved write(std::span<const std::string_view> pieces) = 0;
-  // The same, with an owner or null for each piece. The stream may keep an owner instead of a copy.
+  // Like write(), with an owner or null per piece. The stream may keep an owner to avoid a copy.
   virtual Moved write_shared(std::span<const std::string_view> pieces,
                              std::span<const SharedBytes* const> /*owners*/) {
     return write(pieces);
@@ -40,19 +40,19 @@ class ByteStream {
   // output must not exceed `bytes_max`, which must not exceed lazy_capacity().
   virtual std::size_t lazy_capacity() const { return 0; }
   virtual void write_lazily(std::size_t /*bytes_max*/, Encode /*encode*/) { assert(false); }
-  // Runs `ready` once, never inside the call, when a read or write may move something or fail. What
-  // a layer has taken from the socket already counts: the socket alone would stay silent. `ready`
-  // must keep the stream alive; it also runs when the stream is closed.
+  // Runs `ready` once, never inline, when a read or write may make progress or fail. That includes
+  // bytes that a layer has already buffered, which the socket would not signal. `ready` must keep
+  // the stream alive; it also runs when the stream is closed.
   virtual void when_readable(Ready ready) = 0;
   virtual void when_writable(Ready ready) = 0;
 
   virtual void close() = 0;
-  // close() will discard what the peer has not taken yet.
+  // Makes close() discard the output that the peer has not received yet.
   virtual void abandon() = 0;
 };
 
-// Puts a layer on the stream of a new connection. Called on the loop that the stream belongs to, so
-// with SocketThreads by several threads at once.
+// Wraps the stream of a new connection in a layer. It runs on the stream's loop, so with
+// SocketThreads several threads may call it at once.
 using StreamLayer =
     std::function<std::unique_ptr<ByteStream>(runtime::Loop&, std::unique_ptr<ByteStream>)>;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a client does so that a server knows it, and nobody else listens. Empty: nothing.
+// A client's encryption and authentication. An empty field disables its feature.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@ namespace gantry::net {
 
 struct ClientSecurity {
   StreamLayer layer{};                             // between the sockets and the frames
-  std::function<void(protocol::Command&)> sign{};  // has the last word on each request
+  std::function<void(protocol::Command&)> sign{};  // runs last, before each request is sent
 };
 
 }  // namespace gantry::net

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stands in for a connection that has closed while a one-way request of it was still waiting.
-// Whatever is sent to it is dropped.
+// Stands in for a connection that has closed while one of its one-way requests was still queued.
+// All output is dropped.
 #pragma once
 
 #include <string>

@@ -14,11 +14,11 @@ namespace gantry::net {
 class CommandSink {
  public:
   virtual void on_received(std::size_t bytes) = 0;
-  // Is asked before each command. If it says no, the input keeps the command for again().
+  // Called before each command. If it returns false, the input keeps the command for again().
   virtual bool takes_command() = 0;
   // `command` is valid during the call.
   virtual void on_command(protocol::CommandView& command) = 0;
-  // Nothing follows either of these.
+  // No further calls follow either of these.
   virtual void on_malformed(std::string_view why) = 0;
   virtual void on_ended(std::string_view why) = 0;
 
@@ -29,7 +29,7 @@ class CommandSink {
   ~CommandSink() = default;
 };
 
-// What all connections of one thread share while they read.
+// Scratch space that all connections of one thread share while they read.
 struct ReadScratch {
   std::span<char> buffer;
   protocol::CommandView& view;
@@ -39,11 +39,11 @@ class CommandInput {
  public:
   virtual ~CommandInput() = default;
 
-  // Passes on what has arrived. It is called when the stream is readable.
+  // Passes the commands that have arrived to `sink`. Called when the stream is readable.
   virtual void read(CommandSink& sink, ReadScratch scratch) = 0;
-  // Passes on what was kept during a pause.
+  // Passes the commands that were kept during a pause to `sink`.
   virtual void again(CommandSink& sink, ReadScratch scratch) = 0;
-  // Forgets what is kept. A command that the sink is handling stays valid.
+  // Discards the buffered input. A command that the sink is handling stays valid.
   virtual void reset() = 0;
   virtual std::size_t memory() const = 0;
 };

@@ -12,7 +12,7 @@
 namespace gantry::net {
 namespace {
 
-constexpr std::size_t kBothLengthsBytes = kFrameLengthBytes + 4;  // of the frame and of its header
+constexpr std::size_t kBothLengthsBytes = kFrameLengthBytes + 4;  // frame length + header length
 
 // Checks each length as soon as it has arrived. `bytes` holds at least the frame length.
 std::optional<std::string> wrong_length(std::span<const char> bytes) {

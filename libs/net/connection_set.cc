@@ -30,8 +30,8 @@ std::size_t slot_of(ConnectionId id) { return id & (kSlotsMax - 1); }
 
 using std::chrono::milliseconds;
 
-// Often enough to be late by an eighth of the shortest limit, rarely enough to cost nothing with
-// many connections.
+// Returns an eighth of the shortest limit, within bounds: precise enough, yet cheap even with many
+// connections.
 milliseconds sweep_period(const ConnectionLimits& limits) {
   milliseconds shortest = milliseconds::max();
   if (limits.idle_max.count() > 0) shortest = limits.idle_max;
@@ -98,8 +98,8 @@ bool ConnectionSet::has_place_for(TcpSocket& socket) {
     kLog.warn(warn_rate_, "connection refused, the limit is reached connections_max={}", limit);
     return false;
   }
-  // Not at the first that fits again: clients come and go at the limit, and a log file that is
-  // closed leaves a place for one.
+  // Re-arm the warning only when the count has fallen by an eighth. At the limit, clients come and
+  // go, and closing a log file frees a descriptor for one.
   if (stats_.connections < files_short_at_ / 8 * 7) files_short_at_ = 0;
   const auto descriptor = static_cast<std::size_t>(socket.native_handle());
   if (descriptor < limits_.descriptors_below) return true;
@@ -144,7 +144,7 @@ void ConnectionSet::shut_down(std::string_view reason) {
   if (std::exchange(shut_, true)) return;
   sweep_timer_.reset();
   deadline_timer_.reset();
-  // By index: callbacks cannot add connections any more, but may look for them.
+  // Iterate by index. Callbacks cannot add connections here, but may look them up.
   for (std::size_t i = 0; i < slots_.size(); ++i) {
     if (const auto connection = slots_[i]) {
       connection->close(reason);
@@ -199,8 +199,8 @@ ConnectionSet::Deadlines::iterator ConnectionSet::add_deadline(Time when, CallKe
   return deadline;
 }
 
-// Fires for the earliest deadline. Calls that are answered in time leave the timer as it is: it
-// then finds nothing to do and is armed for the next.
+// The timer fires at the earliest deadline. A call that completes in time does not reset it; the
+// timer then finds nothing to do, and is armed for the next deadline.
 void ConnectionSet::arm_deadline_timer() {
   if (deadlines_.empty() || shut_) {
     deadline_armed_ = Time::max();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the connections of one server or client and what they share: the read
+// Private to libs/net: the connections of one server or client, and their shared state: the read
 // buffer, the hook that writes at the end of a loop iteration, the timer that finds idle and
 // stalled connections, and the deadlines of calls. Lives on one shard. Held by shared_ptr, because
 // a callback may destroy the server while the set is working.
@@ -38,19 +38,19 @@ struct Transport {
 };
 
 struct ConnectionLimits {
-  std::chrono::milliseconds idle_max{0};          // 0: never
-  std::chrono::milliseconds output_stall_max{0};  // 0: never
+  std::chrono::milliseconds idle_max{0};          // 0 means no limit
+  std::chrono::milliseconds output_stall_max{0};  // 0 means no limit
   std::size_t output_pause_bytes = 4U << 20;
   std::size_t output_max_bytes = 64U << 20;
   std::size_t connections_max = 100000;
   std::size_t read_buffer_bytes = 512U << 10;
   std::size_t descriptors_below = std::numeric_limits<std::size_t>::max();
-  BufferBudget* buffers = nullptr;  // null: no bound
-  // Clients: a call that timed out without one byte from the peer since closes the connection, so
-  // that the next call dials (and resolves) anew.
+  BufferBudget* buffers = nullptr;  // null means unlimited
+  // For clients. If a call times out and the peer has sent nothing since the call, the connection
+  // is closed, so that the next call resolves and dials again.
   bool close_when_silent = false;
   StreamLayer layer{};
-  SocketThreads* threads = nullptr;  // null: the shard works the sockets
+  SocketThreads* threads = nullptr;  // if null, the shard does the socket I/O
   MakeDecoder make_decoder{};        // if empty, frames are only decoded
 };
 
@@ -67,12 +67,12 @@ class ConnectionSet final : public runtime::IterationHook,
   ConnectionSet(runtime::Shard& shard, ConnectionHandler& handler, ConnectionLimits limits);
   ~ConnectionSet() override;
 
-  // Takes over a connected socket. Null (and the socket closed) when the set is full or shut down
-  // or the peer has gone already.
+  // Takes ownership of a connected socket. Closes it and returns null if the set is full or shut
+  // down, or the peer has already disconnected.
   TcpConnection* adopt(TcpSocket socket);
   TcpConnection* find(ConnectionId id) const;
   void close_all(std::string_view reason);
-  // Closes all at once, within this call, and makes the set inert. The owner's last call.
+  // Closes all connections synchronously, and disables the set. Must be the owner's last call.
   void shut_down(std::string_view reason);
 
   // For TcpConnection.
@@ -82,7 +82,7 @@ class ConnectionSet final : public runtime::IterationHook,
   ConnectionHandler& handler() const { return handler_; }
   const ConnectionLimits& limits() const { return limits_; }
   RemotingServerStats& stats() { return stats_; }
-  // For lines that a peer can cause at will.
+  // Limits the log lines that a peer can trigger at will.
   RateLimit& warn_rate() { return warn_rate_; }
   ReadScratch read_scratch();
   // Counts rounds of the sweep timer. A difference of n says that at least n-1 periods have passed.
@@ -111,7 +111,7 @@ class ConnectionSet final : public runtime::IterationHook,
   RemotingServerStats stats_;
   RateLimit warn_rate_{1000};
   bool shut_ = false;
-  std::size_t files_short_at_ = 0;  // connections when the log said so; 0: there are enough files
+  std::size_t files_short_at_ = 0;  // connections when the descriptor shortage was logged, or 0
 
   // An id is (process-wide counter << kSlotBits) | slot.
   std::vector<std::shared_ptr<TcpConnection>> slots_;
@@ -124,7 +124,7 @@ class ConnectionSet final : public runtime::IterationHook,
   protocol::CommandView view_;
 
   std::uint64_t tick_ = 0;
-  std::uint64_t idle_ticks_ = 0;  // 0: no limit
+  std::uint64_t idle_ticks_ = 0;  // 0 means no limit
   std::uint64_t stall_ticks_ = 0;
   std::unique_ptr<runtime::Timer> sweep_timer_;
 

@@ -60,7 +60,7 @@ void Dialer::connect_next() {
     fail(attempt_timed_out_ ? ErrorCode::kTimeout : ErrorCode::kUnavailable, last_error_);
     return;
   }
-  // An address that swallows packets must not use up the time of the ones behind it.
+  // Split the remaining time, so that an address that drops packets cannot use it all.
   const auto left = std::chrono::ceil<milliseconds>(deadline_ - Clock::now());
   const auto share = left / static_cast<int>(endpoints_.size() - next_);
   timer_ = shard_.after(std::max(share, milliseconds(1)), [this] { on_attempt_timeout(); });
@@ -85,7 +85,7 @@ void Dialer::on_attempt_timeout() {
   last_error_ = fmt::format("{}: no response", to_host_port(endpoints_[next_ - 1]).text());
   attempt_timed_out_ = true;
   SystemError ignored;
-  socket_.close(ignored);  // the pending connect goes on with the next address
+  socket_.close(ignored);  // the pending connect's handler tries the next address
 }
 
 void Dialer::fail(ErrorCode code, const std::string& what) {

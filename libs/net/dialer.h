@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: one attempt to connect to a name: resolve, then try its addresses in order
-// until one answers. Lives on one shard.
+// Private to libs/net: one attempt to connect to a host name. It resolves the name, and tries the
+// addresses in order until one accepts. Lives on one shard.
 #pragma once
 
 #include <chrono>
@@ -24,7 +24,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   static std::shared_ptr<Dialer> dial(runtime::Shard& shard, HostPort target,
                                       std::chrono::milliseconds timeout, Done done);
   void cancel();
-  // The name has no address, or none that is known yet.
+  // Whether the name has no address, or has not been resolved yet.
   bool unresolved() const { return unresolved_; }
 
   Dialer(runtime::Shard& shard, HostPort target, std::chrono::milliseconds timeout, Done done);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generic frames over TCP, for protocols between servers of our own:
+// Generic frames over TCP, for the protocols between Gantry servers:
 //
 //   u32  length of what follows
 //   u32  length of the header
@@ -26,26 +26,26 @@ namespace gantry::net {
 class FrameChannel {
  public:
   virtual ~FrameChannel() = default;
-  // Unique in the endpoint, grows with every channel.
+  // Unique within the endpoint. Later channels have higher ids.
   virtual std::uint64_t id() const = 0;
   virtual const HostPort& peer() const = 0;
-  // What FrameEndpoint::connect() was given; empty: accepted.
+  // The address passed to FrameEndpoint::connect(). Empty for an accepted channel.
   virtual const std::string& dialled() const = 0;
   virtual bool open() const = 0;
 
   // Copies the frame into the output queue, which is sent at the end of the loop iteration. `body`
-  // is the concatenation of its pieces. False: not sent, because the queue is full, the frame is
-  // over the limits or the channel is closed.
+  // is the concatenation of its pieces. Returns false, and drops the frame, if the queue is full,
+  // the frame exceeds the limits or the channel is closed.
   virtual bool send(std::string_view header, std::span<const std::string_view> body) = 0;
-  // Offers the queue to the kernel now.
+  // Writes the queued frames now, without blocking.
   virtual void flush() = 0;
-  // The handler is content with the peer. Until it says so, a dialled channel that ends counts as a
-  // failed attempt, and the pause before the next one grows.
+  // Marks the peer as accepted by the handler. A dialled channel that closes before this call
+  // counts as a failed attempt, which increases the backoff.
   virtual void accept_peer() = 0;
   // Tries once to write the queued frames, then closes and logs `reason`. open() is false at once;
   // on_close() follows at the end of the loop iteration, never inside close().
   virtual void close(std::string_view reason) = 0;
-  // The same because the peer broke the protocol: logged as a warning, counted.
+  // Like close(), for a protocol violation by the peer. It is logged as a warning and counted.
   virtual void reject(std::string_view reason) = 0;
 };
 
@@ -62,22 +62,22 @@ class FrameHandler {
 
 struct FrameOptions {
   std::size_t header_bytes_max = 1U << 20;
-  std::size_t frame_bytes_max = 80U << 20;   // with both lengths
-  std::size_t output_bytes_max = 96U << 20;  // of one channel; an empty queue takes any frame
+  std::size_t frame_bytes_max = 80U << 20;   // including both length fields
+  std::size_t output_bytes_max = 96U << 20;  // per channel; an empty queue accepts any frame
   std::size_t channels_max = 1024;           // more are closed right after accept
-  // Of a peer that the handler has not accepted yet (accept_peer()): it says who it is, no more.
+  // The frame size limit before accept_peer(). Until then, a peer only needs to identify itself.
   std::size_t unknown_frame_bytes_max = 64U << 10;
-  // Accepted connections with such peers. One more closes the one that has said nothing longest, so
-  // that strangers keep nobody out.
+  // Limits the incoming channels that await accept_peer(). A further one closes the oldest, so that
+  // non-members cannot lock members out.
   std::size_t unknown_channels_max = 64;
-  // What all channels hold in memory together: incomplete frames, and output that waits.
+  // Limits the total memory of all channels: incomplete frames and queued output.
   std::size_t buffer_bytes_max = std::numeric_limits<std::size_t>::max();
   std::chrono::milliseconds connect_timeout{3000};
   std::chrono::milliseconds redial_min{100}, redial_max{2000};
-  // The peer's kernel has acknowledged nothing for this long: closed (TCP_USER_TIMEOUT and
-  // keepalive, so that a host that vanished is noticed although nobody says so).
+  // Closes a channel if the peer's kernel has acknowledged nothing for this long. Uses
+  // TCP_USER_TIMEOUT and keepalive, so that a host that vanishes silently is noticed.
   std::chrono::seconds silence_max{10};
-  // Between the sockets and the frames; empty: nothing.
+  // Optional layers, such as TLS, between the sockets and the frames.
   StreamLayer accepted_layer{}, dialled_layer{};
 };
 

@@ -25,13 +25,13 @@ class FrameEndpoint {
   FrameEndpoint(const FrameEndpoint&) = delete;
   FrameEndpoint& operator=(const FrameEndpoint&) = delete;
 
-  // Before the shard runs, or on it. `address` is an IP address, port 0 picks a free one; returns
-  // the bound port. kConflict names the port when it is in use.
+  // Call it before the shard runs, or on it. `address` is an IP address, and port 0 picks a free
+  // one. Returns the bound port. Fails with kConflict, naming the port, if it is in use.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
 
-  // Shard only. Keeps one channel to `address` ("host:port") open until disconnect(): the name is
-  // resolved again for every attempt, the pause between attempts grows from redial_min to
-  // redial_max. No effect when it is being kept already. kInvalidArgument: no host:port.
+  // Shard only. Keeps one channel to `address` ("host:port") open until disconnect(). Each attempt
+  // resolves the name again, and the backoff grows from redial_min to redial_max. Does nothing if
+  // `address` was already added. Fails with kInvalidArgument if it is not host:port.
   Result<void> connect(const std::string& address);
   void disconnect(const std::string& address, std::string_view reason);
   FrameStats stats() const;

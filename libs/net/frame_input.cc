@@ -36,13 +36,13 @@ void FrameInput::again(FrameSource& source) {
   if (source.is_open()) partial_ = std::move(kept);
 }
 
-// Size of the frame whose start is kept; 0 when none is or its length is not complete.
+// Returns the full size of the partial frame, or 0 if there is none or its length is incomplete.
 std::size_t FrameInput::partial_frame_bytes() const {
   return partial_.size() < kFrameLengthBytes ? 0 : frame_bytes(partial_.data());
 }
 
-// One receive into the shared buffer, behind the partial frame. Returns the bytes received if there
-// may be more at once, else 0: a read that did not fill the buffer has emptied the socket.
+// Receives once into the shared buffer, after the partial frame. Returns the bytes received if more
+// may be ready, and otherwise 0. A read that does not fill the buffer has emptied the socket.
 std::size_t FrameInput::read_shared(FrameSource& source, std::span<char> shared) {
   const std::size_t kept = partial_.size();
   if (kept > 0) std::memcpy(shared.data(), partial_.data(), kept);
@@ -60,7 +60,7 @@ std::size_t FrameInput::read_shared(FrameSource& source, std::span<char> shared)
 
 std::size_t FrameInput::read_large_frame(FrameSource& source) {
   const std::size_t wanted = partial_frame_bytes() - partial_.size();
-  // Memory follows what has arrived, not what the length says; doubling keeps the copying linear.
+  // Grow with the bytes received, not with the claimed length. Doubling keeps the copying linear.
   const std::size_t step = std::min(wanted, std::max(large_frame_step_, partial_.size()));
   const std::span<char> free = partial_.prepare(partial_.is_full() ? step : 1);
   const std::span<char> room = free.first(std::min(free.size(), wanted));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the reading side of a connection whose frames begin with their length (u32,
-// big-endian, of the rest). One large read at a time into a buffer that all connections of a thread
-// share; only the start of a frame that is not complete is kept.
+// Private to libs/net: reads length-prefixed frames (a big-endian u32 that counts the rest). Each
+// large read goes into a buffer that all connections of a thread share. Only an incomplete frame is
+// kept per connection.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +14,13 @@ namespace gantry::net {
 
 inline constexpr std::size_t kFrameLengthBytes = 4;
 
-// Bytes of the frame that starts here, length included; at least kFrameLengthBytes must be there.
+// Returns the frame's size, including its length field. `start` must have kFrameLengthBytes bytes.
 std::size_t frame_bytes(const char* start);
 
-// Where bytes come from and where complete frames go.
+// Supplies the bytes and consumes the complete frames.
 class FrameSource {
  public:
-  // Receives into `room`; 0 when there is nothing now or the connection has failed.
+  // Receives into `room`. Returns 0 if nothing is available or the connection has failed.
   virtual std::size_t receive(std::span<char> room) = 0;
   // Handles all complete frames at the front; returns how many bytes they had.
   virtual std::size_t consume(std::span<char> bytes) = 0;
@@ -33,12 +33,12 @@ class FrameSource {
 
 class FrameInput {
  public:
-  // Partial frames grow by at least `large_frame_step` at a time, as far as bytes arrive.
+  // The buffer of a partial frame grows as bytes arrive, by at least `large_frame_step` at a time.
   explicit FrameInput(std::size_t large_frame_step) : large_frame_step_(large_frame_step) {}
 
   // Reads until nothing is left, the source stops reading, or `bytes_max` have been read.
   void read(FrameSource& source, std::span<char> shared, std::size_t bytes_max);
-  // Offers what was kept once more (after a pause).
+  // Offers the buffered frames to `source` again, after a pause.
   void again(FrameSource& source);
   void reset() { partial_.reset(); }
   std::size_t memory() const { return partial_.capacity(); }

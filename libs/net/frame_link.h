@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: keeps one dialled channel to an address open. Every attempt resolves the
-// name anew: the address of a restarted peer is not the one it had. Lives on one shard.
+// name again, because a restarted peer has a new IP address. Lives on one shard.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ class FrameLink : public std::enable_shared_from_this<FrameLink> {
   FrameLink(FrameSet& set, std::string address, HostPort target);
 
   void dial();
-  // No attempts any more; an open channel is closed.
+  // Stops redialling, and closes the channel if it is open.
   void close(std::string_view reason);
 
  private:
@@ -31,7 +31,7 @@ class FrameLink : public std::enable_shared_from_this<FrameLink> {
   const HostPort target_;
   std::chrono::milliseconds pause_;
   bool closed_ = false;
-  bool told_ = false;  // the log knows that the peer cannot be reached
+  bool told_ = false;  // the peer has been logged as unreachable
   std::shared_ptr<Dialer> dialer_;
   std::weak_ptr<TcpFrameChannel> channel_;
   std::unique_ptr<runtime::Timer> timer_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the channels of one endpoint and what they share: the read buffer, the
+// Private to libs/net: the channels of one endpoint, and their shared state: the read buffer, the
 // counters and the hook that writes at the end of a loop iteration. Lives on one shard.
 #pragma once
 
@@ -25,16 +25,16 @@ class TcpFrameChannel;
 class FrameSet final : public runtime::IterationHook,
                        public std::enable_shared_from_this<FrameSet> {
  public:
-  // Told when the channel has gone; whether the handler had accepted its peer.
+  // Runs when the channel has closed. The argument says whether the handler had accepted the peer.
   using Gone = std::function<void(bool peer_accepted)>;
 
   FrameSet(runtime::Shard& shard, FrameHandler& handler, FrameOptions options);
   ~FrameSet() override;
 
-  // Takes over a connected socket. Null (and the socket closed) when the set is full or shut down
-  // or the peer has gone already.
+  // Takes ownership of a connected socket. Closes it and returns null if the set is full or shut
+  // down, or the peer has already disconnected.
   std::shared_ptr<TcpFrameChannel> adopt(TcpSocket socket, std::string dialled, Gone gone);
-  // Closes all at once, within this call, and makes the set inert. The owner's last call.
+  // Closes all channels synchronously, and disables the set. Must be the owner's last call.
   void shut_down(std::string_view reason);
 
   // For its channels and links.
@@ -42,7 +42,7 @@ class FrameSet final : public runtime::IterationHook,
   FrameHandler& handler() const { return handler_; }
   const FrameOptions& options() const { return options_; }
   FrameStats& stats() { return stats_; }
-  RateLimit& warn_rate() { return warn_rate_; }  // for lines that a peer can cause at will
+  RateLimit& warn_rate() { return warn_rate_; }  // for log lines that a peer can trigger at will
   BufferBudget& buffers() { return buffers_; }
   std::span<char> read_buffer();
   void mark_dirty(std::shared_ptr<TcpFrameChannel> channel);

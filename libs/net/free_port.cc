@@ -13,7 +13,7 @@
 namespace gantry::net {
 namespace {
 
-// 0, or the number of the error.
+// Returns 0 or an errno value.
 int try_to_bind(const Tcp::endpoint& endpoint) {
   const int socket = ::socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (socket < 0) return errno;

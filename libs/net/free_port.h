@@ -9,8 +9,8 @@
 
 namespace gantry::net {
 
-// Binds the port for a moment, on any thread. kInvalidArgument if it is taken or not allowed; the
-// message begins with `what`.
+// Binds the port briefly. Fails with kInvalidArgument if it is in use or not permitted; the message
+// begins with `what`. Thread-safe.
 Result<void> check_port_is_free(std::string_view what, const std::string& address, int port);
 
 }  // namespace gantry::net

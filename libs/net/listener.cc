@@ -18,7 +18,7 @@ constexpr Logger kLog("net");
 
 constexpr std::chrono::milliseconds kAcceptPause{100};
 
-// The process or the machine has no resources for another socket; others may free some.
+// Whether the process or machine lacks the resources for another socket, which may be transient.
 bool out_of_resources(const SystemError& error) {
   return error == boost::asio::error::no_descriptors || error == boost::asio::error::no_memory ||
          error == boost::asio::error::no_buffer_space ||
@@ -80,7 +80,7 @@ void Listener::accept() {
 
 void Listener::on_accept(const SystemError& error) {
   if (!error) {
-    // A busy loop has long iterations. With one connection in each, the backlog would overflow.
+    // Accept in batches. On a busy loop, one connection per iteration would overflow the backlog.
     constexpr int kConnectionsAtOnce = 32;
     SystemError no_more;
     for (int left = kConnectionsAtOnce; !no_more;) {

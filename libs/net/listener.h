@@ -23,8 +23,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
 
   Listener(runtime::Shard& shard, Accepted accepted);
 
-  // `address` is an IP address; port 0 picks a free one. Returns the bound port. kConflict when it
-  // is in use.
+  // `address` is an IP address; port 0 picks a free one. Returns the bound port. Fails with
+  // kConflict if the port is in use.
   Result<std::uint16_t> open(const std::string& address, std::uint16_t port,
                              int backlog = kBacklog);
   void accept();

@@ -13,7 +13,7 @@ namespace gantry::net {
 
 struct NameLookup::State {
   runtime::Shard& shard;
-  std::uint64_t newest = 0;  // of the lookup whose answer counts
+  std::uint64_t newest = 0;  // identifies the latest lookup; earlier results are ignored
 };
 
 NameLookup::NameLookup(runtime::Shard& shard) : state_(std::make_shared<State>(State{shard})) {}

@@ -14,18 +14,18 @@ namespace gantry::net {
 
 class NameLookup {
  public:
-  // The address as text: the first IPv4 one, else the first of any kind.
+  // Receives the address as text: the first IPv4 address, or else the first of any kind.
   using Done = std::move_only_function<void(Result<std::string> ip)>;
 
   explicit NameLookup(runtime::Shard& shard);
-  ~NameLookup();  // what is under way is forgotten
+  ~NameLookup();  // abandons a lookup in flight
   NameLookup(const NameLookup&) = delete;
   NameLookup& operator=(const NameLookup&) = delete;
 
-  // Shard only. `done` runs once, on the shard and never inside find(), unless another find() takes
-  // its place first. How long it takes is up to the system's resolver.
+  // Shard only. `done` runs once, on the shard and never inside find(), unless another find()
+  // supersedes it first. The only timeout is that of the system's resolver.
   void find(const std::string& host, Done done);
-  // The same for all addresses of the name; none if it cannot be resolved.
+  // Like find(), but passes all addresses. The list is empty if the name cannot be resolved.
   void find_all(const std::string& host,
                 std::move_only_function<void(std::vector<std::string> ips)> done);
 

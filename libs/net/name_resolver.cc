@@ -40,10 +40,10 @@ Result<Addresses> ask_system(const std::string& host) {
 
 }  // namespace
 
-// Shared with the threads that ask, which may outlive the loop.
+// Shared with the lookup threads, which may outlive the loop.
 struct NameResolver::State {
   std::mutex mutex;
-  boost::asio::io_context* io = nullptr;  // guarded by mutex; null: the loop has ended
+  boost::asio::io_context* io = nullptr;  // guarded by mutex; null once the loop has ended
   // Shard only.
   std::map<std::string, std::vector<Done>> waiting;  // by name
   Ask ask = ask_system;

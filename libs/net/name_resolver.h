@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Private to libs/net: resolves host names with the system's resolver, without blocking the shard.
-// Each look-up has a thread of its own, so a DNS server that does not answer delays neither other
-// names nor the end of the process.
+// Each lookup has its own thread, so an unresponsive DNS server delays neither other names nor
+// process exit.
 //
 // There is one per shard, created on first use and destroyed with the shard's loop. Shard only.
 #pragma once
@@ -23,20 +23,20 @@ using Addresses = std::vector<boost::asio::ip::address>;
 class NameResolver final : public boost::asio::io_context::service {
  public:
   using Done = std::move_only_function<void(const Result<Addresses>&)>;
-  using Ask = std::function<Result<Addresses>(const std::string& host)>;  // any thread; may wait
+  using Ask = std::function<Result<Addresses>(const std::string& host)>;  // any thread; may block
 
-  // Names that are asked for at a time; further ones get kUnavailable.
+  // Limits the concurrent lookups. Further ones fail with kUnavailable.
   static constexpr std::size_t kNamesMax = 64;
 
-  static boost::asio::io_context::id id;  // as Asio wants it of a service
+  static boost::asio::io_context::id id;  // required of an Asio service
   static NameResolver& of(runtime::Shard& shard);
   explicit NameResolver(boost::asio::io_context& io);
   ~NameResolver() override;
 
-  // `done` runs on the shard, never inside find(). Who asks for a name that is being asked for gets
-  // that answer. kUnavailable: the name has no address.
+  // `done` runs on the shard, never inside find(). Concurrent calls for one name share a lookup.
+  // Fails with kUnavailable if the name has no address.
   void find(const std::string& host, Done done);
-  // Instead of the system's resolver, from the next question on; for tests.
+  // For tests: replaces the system's resolver, starting with the next lookup.
   void ask_with(Ask ask);
 
  private:

@@ -10,7 +10,7 @@ namespace gantry::net {
 namespace {
 
 constexpr std::size_t kBlocksPerWrite = 16;
-// A drained text that is larger than this is freed at once.
+// A drained buffer that is larger than this is freed at once.
 constexpr std::size_t kKeepTextMax = 1U << 20;
 
 }  // namespace
@@ -68,7 +68,7 @@ void OutputQueue::forget(std::size_t bytes) {
 
 void OutputQueue::compact_text() {
   if (pending() == 0 && text_.capacity() > kKeepTextMax) return reset();
-  // Erasing then moves less than was sent since the last time.
+  // Compact only if that moves fewer bytes than were sent since the last compaction.
   const bool is_mostly_sent = text_sent_ > kKeepTextMax && text_sent_ > text_.size() / 2;
   if (text_sent_ < text_.size() && !is_mostly_sent) return;
   text_.erase(0, text_sent_);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: what a connection has yet to write. It is a text that answers are appended
-// to, with shared blocks inserted at some places.
+// Private to libs/net: a connection's unsent output. Responses are appended to one string, and
+// shared blocks are spliced in at given offsets.
 #pragma once
 
 #include <cstddef>
@@ -17,9 +17,9 @@ class OutputQueue {
   std::string& text() { return text_; }
   void append(SharedBytes block);
 
-  // Makes one write, and forgets what the stream has taken.
+  // Writes once, and removes the bytes that the stream has accepted.
   ByteStream::Moved write_to(ByteStream& stream);
-  // Forgets everything and frees the memory.
+  // Discards all output and frees the memory.
   void reset();
 
   std::size_t pending() const { return text_.size() - text_sent_ + blocks_pending_; }
@@ -27,7 +27,7 @@ class OutputQueue {
 
  private:
   struct Block {
-    std::size_t at;  // in the text
+    std::size_t at;  // offset in text_
     SharedBytes bytes;
     std::size_t sent = 0;
   };

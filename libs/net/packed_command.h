@@ -12,7 +12,7 @@ namespace gantry::net {
 
 // Appends a command that was decoded from a frame.
 void pack(const protocol::CommandView& command, std::string& out);
-// Takes the first command off `packed`. The views of `out` point into its bytes.
+// Removes the first command from `packed`. The views in `out` point into its bytes.
 void unpack(std::string_view& packed, protocol::CommandView& out);
 
 }  // namespace gantry::net

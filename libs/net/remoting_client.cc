@@ -25,17 +25,17 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kReadBufferBytes = 64U << 10;
 constexpr char kLaneMark = '#';
-// Requests that may wait for one connection to be made.
+// Limits the requests that wait for one connection to be established.
 constexpr std::size_t kWaitingMax = 10000;
 
 struct Waiting {
   protocol::Command request;
-  Connection::Reply reply;  // empty: one-way
+  Connection::Reply reply;  // empty for a one-way request
   Clock::time_point deadline;
   std::unique_ptr<runtime::Timer> timer;
 };
 
-// What is known about one address. Exists while there is a connection or an attempt to make one.
+// The state for one address. Exists while there is a connection or a connection attempt.
 struct Peer {
   ConnectionId connection = 0;
   std::shared_ptr<Dialer> dialer;
@@ -51,8 +51,8 @@ class Core final : public ConnectionHandler, public std::enable_shared_from_this
     ConnectionLimits limits;
     limits.read_buffer_bytes = kReadBufferBytes;
     limits.close_when_silent = true;
-    // A server stops reading while its answers are not taken. If both ends did, neither would go
-    // on.
+    // Never pause reading. A server pauses while its responses are not read, so if the client
+    // paused too, they would deadlock.
     limits.output_pause_bytes = std::numeric_limits<std::size_t>::max();
     limits.layer = std::move(security.layer);
     sign_ = std::move(security.sign);
@@ -103,7 +103,7 @@ class Core final : public ConnectionHandler, public std::enable_shared_from_this
   const milliseconds connect_timeout_;
   std::shared_ptr<ConnectionSet> set_;
   std::map<std::string, Peer> peers_;
-  std::set<std::string> unresolved_;  // the last attempt has ended with that
+  std::set<std::string> unresolved_;  // addresses that the last attempt could not resolve
   std::move_only_function<void(const std::string&)> lost_;
   std::function<void(protocol::Command&)> sign_;
 };
@@ -210,7 +210,7 @@ void Core::fail_all(std::list<Waiting> waiting, const Error& error) {
 
 void Core::leave(const std::string& address) {
   const auto peer = peers_.find(address);
-  // The set closes the connection when it has been silent for a while.
+  // The set closes the connection once it has been idle for a while.
   if (peer != peers_.end() && peer->second.dialer == nullptr) peers_.erase(peer);
 }
 

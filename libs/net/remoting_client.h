@@ -25,7 +25,7 @@ std::string lane_to(const std::string& address, std::uint64_t lane);
 
 class RemotingClient {
  public:
-  // `handler` may be null: requests from the servers are then answered with code 3.
+  // If `handler` is null, requests from the servers are rejected with code 3.
   RemotingClient(runtime::Shard& shard, ConnectionHandler* handler, ClientSecurity security = {},
                  std::chrono::milliseconds connect_timeout = std::chrono::seconds(3));
   ~RemotingClient();
@@ -36,10 +36,10 @@ class RemotingClient {
   void call(const std::string& address, protocol::Command request,
             std::chrono::milliseconds timeout, Connection::Reply reply);
   void send_oneway(const std::string& address, protocol::Command request);
-  // Shard only. Later requests dial the address again, which may lead elsewhere by then; answers
-  // that are on their way still come.
+  // Shard only. Makes later requests dial the address again, which may resolve to another server.
+  // Responses in flight still arrive.
   void leave(const std::string& address);
-  // Shard only. The calls that are on their way to that address fail.
+  // Shard only. Fails the calls in flight to that address.
   void close(const std::string& address, std::string_view reason);
   // Shard only. Like close(), but also stops connecting. The calls that wait for that fail at once.
   void abort(const std::string& address, std::string_view reason);
@@ -47,8 +47,8 @@ class RemotingClient {
   // Shard only: whether the last attempt to connect to that address has failed because its name
   // could not be resolved.
   bool unresolved(const std::string& address) const;
-  // Shard only: runs when an established connection to an address has gone, whoever closed it, but
-  // not from the destructor on.
+  // Shard only. `lost` runs when an established connection closes, whichever side closed it. It
+  // does not run once the destructor has started.
   void on_lost(std::move_only_function<void(const std::string& address)> lost);
 
  private:
@@ -56,7 +56,7 @@ class RemotingClient {
   std::unique_ptr<Impl> impl_;
 };
 
-// For tools and tests: one blocking connection with its own thread inside. Any one thread at a
+// For tools and tests: one blocking connection with an internal thread. Use it from one thread at a
 // time.
 class BlockingClient {
  public:

@@ -22,22 +22,22 @@ class BufferBudget;
 class SocketThreads;
 
 struct RemotingServerOptions {
-  // No byte in either direction for this long: closed (RocketMQ: serverChannelMaxIdleTimeSeconds).
-  // Checked by one timer per server, so it takes up to an eighth (at most 5 s) longer. 0: never.
+  // Closes a connection without traffic for this long (RocketMQ's serverChannelMaxIdleTimeSeconds).
+  // One timer checks all, so it can take an eighth (at most 5 s) longer. 0 means no limit.
   std::chrono::milliseconds idle_max{std::chrono::seconds(120)};
-  // A connection whose peer does not read: above `output_pause_bytes` its requests are no longer
-  // read; above `output_max_bytes`, or when nothing was taken for `output_stall_max`, it is closed.
+  // If a peer does not read its responses, reading pauses above `output_pause_bytes`. The
+  // connection is closed above `output_max_bytes`, or after `output_stall_max` without progress.
   std::size_t output_pause_bytes = 4U << 20;
   std::size_t output_max_bytes = 64U << 20;
   std::chrono::milliseconds output_stall_max{std::chrono::seconds(60)};
   int backlog = 1024;  // connections that wait to be accepted
-  // More are closed right after accept; at most 1048576. Fewer where the process may not open as
-  // many files (runtime::OpenFileShares).
+  // Further connections are closed right after accept. At most 1048576. The limit of open files can
+  // lower it (runtime::OpenFileShares).
   std::size_t connections_max = 100000;
-  // What all connections hold together; shared by the servers of a shard. Null: no bound.
+  // The memory budget of all connections, shared by the servers of a shard. Null means unlimited.
   BufferBudget* buffers = nullptr;
-  StreamLayer layer{};               // between the sockets and the frames; empty: nothing
-  SocketThreads* threads = nullptr;  // read and write the sockets; null: the shard does
+  StreamLayer layer{};               // optional; between the sockets and the frames
+  SocketThreads* threads = nullptr;  // they do the socket I/O; if null, the shard does
   MakeDecoder make_decoder{};        // if empty, frames are only decoded
 };
 
@@ -58,8 +58,8 @@ class RemotingServer {
   RemotingServer(const RemotingServer&) = delete;
   RemotingServer& operator=(const RemotingServer&) = delete;
 
-  // Before the shard runs, or on it. Port 0 picks a free port; returns the bound port.
-  // kConflict names the port when it is in use.
+  // Call it before the shard runs, or on it. Port 0 picks a free port. Returns the bound port.
+  // Fails with kConflict, naming the port, if it is in use.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
   // Shard only.
   void stop_accepting();

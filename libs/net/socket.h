@@ -27,14 +27,14 @@ struct SocketNames {
   HostPort peer;
   HostPort local;
 };
-// Makes a fresh connection non-blocking without delay, and reads its two ends.
+// Makes a new connection non-blocking, sets TCP_NODELAY, and returns its local and peer addresses.
 Result<SocketNames> prepare_socket(TcpSocket& socket);
-// Keeps the kernel from taking more than this, besides what is on its way to the peer: without it,
-// a peer that does not read fills some MB of kernel memory, which counts as the process's own.
+// Limits the unsent bytes in the kernel, not counting those in flight. Otherwise a peer that does
+// not read fills several MB of kernel memory, which is charged to the process.
 constexpr std::size_t kUnsentBytesMax = 128U << 10;
 Result<void> bound_unsent(TcpSocket& socket);
-// The kernel asks an idle peer whether it is there and ends the connection when nothing came back
-// for `silence_max`, be it to data or to the question.
+// Enables TCP keepalive. The kernel closes the connection if the peer has acknowledged neither data
+// nor probes for `silence_max`.
 Result<void> keep_alive(TcpSocket& socket, std::chrono::seconds silence_max);
 
 }  // namespace gantry::net

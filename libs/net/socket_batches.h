@@ -15,35 +15,35 @@
 
 namespace gantry::net {
 
-using StreamId = std::uint64_t;  // never used again
+using StreamId = std::uint64_t;  // never reused
 
-// What the shard gets from a socket.
+// The form in which the shard receives a socket's input.
 enum class Delivers : std::uint8_t {
   kBytes,
-  kCommands,  // of the remoting protocol, packed
+  kCommands,  // packed remoting commands
 };
 
-// What one read with Delivers::kCommands has found, besides commands.
+// The result of one read with Delivers::kCommands, apart from the commands.
 struct Decoding {
   std::size_t received = 0;   // bytes from the stream
-  std::size_t held = 0;       // memory for a frame that is not complete
-  bool is_malformed = false;  // the failure is about a frame
+  std::size_t held = 0;       // memory held for an incomplete frame
+  bool is_malformed = false;  // the failure is a malformed frame
 };
 
-// From the shard.
+// A batch from the shard to the socket thread.
 struct SocketOrders {
   enum class Kind : std::uint8_t {
-    kRead,   // to be answered once, with what arrives
-    kWrite,  // the next bytes of the batch, or shared ones
-    kRoom,   // to be answered once, as soon as there is room for more bytes
+    kRead,   // gets one Answer, when data arrives
+    kWrite,  // writes the next bytes of the batch, or shared ones
+    kRoom,   // gets one Answer, as soon as more bytes can be written
     kAbandon,
     kClose,
   };
   struct Order {
     StreamId stream = 0;
     Kind kind = Kind::kRead;
-    std::size_t size = 0;          // of a kWrite
-    const char* shared = nullptr;  // into one of `owners`
+    std::size_t size = 0;          // for kWrite
+    const char* shared = nullptr;  // points into one of `owners`
     bool is_lazy = false;  // the next of `encoders` produces the bytes, and `size` is their limit
   };
 
@@ -65,14 +65,14 @@ struct SocketOrders {
   }
 };
 
-// From the thread.
+// A batch from the socket thread to the shard.
 struct SocketNews {
   struct Answer {
     StreamId stream = 0;
-    SocketOrders::Kind to = SocketOrders::Kind::kRead;  // ... or kRoom
-    std::size_t size = 0;                               // arrived: the next bytes of the batch
-    std::uint64_t written = 0;                          // the socket has taken so much in all
-    std::string failure;                                // no more will go this way
+    SocketOrders::Kind to = SocketOrders::Kind::kRead;  // kRead or kRoom
+    std::size_t size = 0;                               // bytes received; the next ones in `bytes`
+    std::uint64_t written = 0;                          // total bytes written to the socket
+    std::string failure;                                // why this direction has ended
     Decoding decoding{};
   };
 
@@ -88,7 +88,7 @@ struct SocketNews {
   }
 };
 
-// Batches that were read, so that their memory is used again. Any thread.
+// A pool of consumed batches, so that their memory is reused. Thread-safe.
 template <class Batch>
 class SpareBatches {
  public:

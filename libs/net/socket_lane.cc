@@ -22,7 +22,7 @@ SocketLane::SocketLane(runtime::Shard& shard, const std::string& name)
 SocketLane::~SocketLane() {
   lifetime_.end();
   shard_.unschedule(*this);
-  send_orders();  // the last sockets are closed
+  send_orders();  // closes the last sockets
   thread_.stop();
   thread_.join();
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: one thread that works sockets, as the shard sees it. Shard only.
+// Private to libs/net: the shard's handle to one socket thread. Shard only.
 #pragma once
 
 #include <deque>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: the bytes of a TCP socket as they are.
+// Private to libs/net: the ByteStream of a plain TCP socket.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace gantry::net {
 
 class SocketStream final : public ByteStream {
  public:
-  // The socket does not block.
+  // `socket` must be non-blocking.
   explicit SocketStream(TcpSocket socket);
 
   Moved read(std::span<char> room) override;
@@ -30,7 +30,7 @@ class SocketStream final : public ByteStream {
 
   EdgeWaitSocket socket_;
   bool is_drained_ = false;  // the last read has left neither bytes nor the end of the stream
-  SystemError wait_error_;   // then a read or write would not tell
+  SystemError wait_error_;   // a failed wait, which a read or write would not report by itself
   std::string failure_;
 };
 

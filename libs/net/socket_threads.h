@@ -20,9 +20,9 @@ class SocketLane;
 
 class SocketThreads final : public runtime::WorkPool {
  public:
-  // Before the shard runs, or on it.
+  // Construct it before the shard runs, or on the shard.
   SocketThreads(runtime::Shard& shard, std::size_t count);
-  // On the shard or after its loop has ended, and after the servers that use it.
+  // Destroy it on the shard or after its loop has ended, and after the servers that use it.
   ~SocketThreads();
   SocketThreads(const SocketThreads&) = delete;
   SocketThreads& operator=(const SocketThreads&) = delete;

@@ -13,14 +13,14 @@
 namespace gantry::net {
 namespace {
 
-constexpr std::size_t kReadBytesMax = 64U << 10;  // at a time from one socket
-// For commands. A frame that arrives whole is copied once less.
+constexpr std::size_t kReadBytesMax = 64U << 10;  // per read from one socket
+// The read buffer for commands. A frame that arrives whole saves one copy.
 constexpr std::size_t kScratchBytes = 256U << 10;
-// A batch of this size leaves at once, so the shard works on it while other sockets are read.
+// A batch of this size is sent at once, so the shard works on it while other sockets are read.
 constexpr std::size_t kFullNewsBytes = 128U << 10;
 constexpr std::size_t kUntakenBytesMax = 4U << 20;
 
-// Packs what one read has decoded, and describes it in the answer.
+// Packs the commands that one read has decoded, and describes them in the Answer.
 class Packer final : public CommandSink {
  public:
   Packer(std::string& packed, SocketNews::Answer& answer) : packed_(packed), answer_(answer) {}
@@ -55,7 +55,7 @@ struct SocketWorker::Socket {
   const StreamId id;
   const std::unique_ptr<ByteStream> stream;
   std::unique_ptr<CommandReader> commands;  // with Delivers::kCommands
-  std::string unsent;                       // what the socket has not taken, from `sent` on
+  std::string unsent;                       // output; the bytes from `sent` on are not written yet
   std::size_t sent = 0;
   std::uint64_t written = 0;
   std::string write_failure;
@@ -124,7 +124,7 @@ void SocketWorker::follow(SocketOrders& batch) {
       if (next != batch.orders.end() && next->stream == order->stream && next->kind == order->kind)
         continue;
     }
-    const auto found = sockets_.find(order->stream);  // missing if it could not be taken
+    const auto found = sockets_.find(order->stream);  // missing if take() failed
     if (found != sockets_.end()) follow(SocketPtr(found->second), order->kind);
     pieces_.clear();
   }
@@ -177,7 +177,7 @@ bool SocketWorker::read_bytes(Socket& socket) {
   return true;
 }
 
-// The shard also hears of a part of a frame, because it keeps the idle time and the memory budget.
+// Also reports partial frames, because the shard tracks the idle time and the memory budget.
 bool SocketWorker::read_commands(Socket& socket) {
   SocketNews::Answer found{.stream = socket.id, .written = socket.written, .failure = {}};
   Packer packer(news_->bytes, found);
@@ -194,9 +194,9 @@ void SocketWorker::write(const SocketPtr& socket, std::span<const std::string_vi
   if (pieces.empty()) return;
   std::size_t taken = socket->pending() == 0 ? offer(*socket, pieces) : 0;
   if (!socket->write_failure.empty()) return;
-  // What was sent goes first: a peer that is always a little behind would make it grow for ever.
+  // Drop the sent bytes first, or the buffer would grow forever for a peer that always lags.
   socket->unsent.erase(0, std::exchange(socket->sent, 0));
-  // The rest is copied, because it must not keep a large block alive that nobody counts.
+  // Copy the rest, because a reference would keep a large block alive outside the memory budget.
   for (const std::string_view piece : pieces) {
     const std::size_t skipped = std::min(taken, piece.size());
     taken -= skipped;
@@ -206,14 +206,14 @@ void SocketWorker::write(const SocketPtr& socket, std::span<const std::string_vi
   if (socket->pending() > 0) write_on(socket);
 }
 
-// Returns how much the socket has taken.
+// Returns the number of bytes written.
 std::size_t SocketWorker::offer(Socket& socket, std::span<const std::string_view> pieces) {
   if (!socket.write_failure.empty()) return 0;
   const auto [taken, failure] = socket.stream->write(pieces);
   socket.written += taken;
   if (!failure.empty()) {
     socket.write_failure = failure;
-    socket.room_wanted = true;  // whoever writes has to know, asked or not
+    socket.room_wanted = true;  // report the failure even without a kRoom order
     tell_room(socket);
   }
   return taken;
@@ -224,7 +224,7 @@ void SocketWorker::offer_unsent(Socket& socket) {
   socket.sent += offer(socket, {&rest, 1});
 }
 
-// As soon as the socket takes more.
+// Continues writing when the socket becomes writable.
 void SocketWorker::write_on(const SocketPtr& socket) {
   if (std::exchange(socket->waits_to_write, true)) return;
   socket->stream->when_writable([this, socket] {
@@ -252,7 +252,7 @@ void SocketWorker::tell_room(Socket& socket) {
           .failure = socket.write_failure});
 }
 
-// The bytes of the answer are in the news already. `grown` is the memory that the read added.
+// The Answer's bytes are already in news_. `grown` is the memory that the read added.
 void SocketWorker::answer(SocketNews::Answer answer, std::size_t grown) {
   if (news_->answers.empty()) thread_.schedule(*this);
   news_->weight += answer.size + grown;

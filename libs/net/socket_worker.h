@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/net: reads and writes sockets as a shard orders, and tells it what has come of
-// it. Lives on the sockets' own thread.
+// Private to libs/net: carries out a shard's read and write orders on sockets, and reports the
+// results. Lives on the socket thread.
 #pragma once
 
 #include <cstddef>
@@ -30,19 +30,19 @@ class SocketWorker final : private runtime::IterationHook {
   SocketWorker(runtime::Shard& thread, SpareBatches<SocketNews>& spare, Tell tell);
   ~SocketWorker() override;
 
-  // The socket does not block. It is told like a failed read if that does not work.
+  // Adopts a non-blocking socket. A failure is reported like a failed read.
   void take(StreamId id, const Tcp& protocol, int descriptor, const StreamLayer& layer,
             Delivers delivers, std::unique_ptr<RequestDecoder> decoder);
   void follow(SocketOrders& batch);
 
  private:
   struct Socket;
-  using SocketPtr = std::shared_ptr<Socket>;  // what it waits for holds it
+  using SocketPtr = std::shared_ptr<Socket>;  // pending waits keep it alive
 
   void follow(const SocketPtr& socket, SocketOrders::Kind order);
   void encode(SocketOrders& batch);
   void read(const SocketPtr& socket);
-  // These return whether the shard has been answered.
+  // These return whether they have queued an Answer for the shard.
   bool read_bytes(Socket& socket);
   bool read_commands(Socket& socket);
 
@@ -61,10 +61,10 @@ class SocketWorker final : private runtime::IterationHook {
   std::unique_ptr<char[]> buffer_;
   protocol::CommandView view_;
   std::string encoded_;                   // the output of the current batch's encoders
-  std::vector<std::string_view> pieces_;  // of the next write
+  std::vector<std::string_view> pieces_;  // for the next write
   std::unique_ptr<SocketNews> news_;      // this loop iteration's batch
   std::size_t untaken_ = 0;               // the weight of news that the shard has not taken yet
-  std::deque<SocketPtr> backpressured_;   // to be read when it has
+  std::deque<SocketPtr> backpressured_;   // to be read when untaken_ falls
 };
 
 }  // namespace gantry::net

@@ -40,7 +40,7 @@ StreamServer::StreamServer(runtime::Shard& shard, StreamServerOptions options, A
                 count = std::size_t{0}](TcpSocket socket) mutable {
     if (!has_place_for(socket)) return;
     auto names = prepare_socket(socket);
-    if (!names || !bound_unsent(socket)) return;  // the peer has gone already
+    if (!names || !bound_unsent(socket)) return;  // the peer has already disconnected
     if (options.on_thread)
       return move_to_thread(std::move(socket), names->peer, options,
                             count++ % options.threads->size());

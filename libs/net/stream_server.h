@@ -21,8 +21,8 @@ class SocketThreads;
 
 struct StreamServerOptions {
   int backlog = 1024;                // connections that wait to be accepted
-  StreamLayer layer{};               // on top of the sockets; empty: nothing
-  SocketThreads* threads = nullptr;  // read and write the sockets; null: the shard does
+  StreamLayer layer{};               // optional; on top of the sockets
+  SocketThreads* threads = nullptr;  // they do the socket I/O; if null, the shard does
   // If set, it replaces StreamServer::Accepted. It runs on one of `threads`, which keeps the
   // stream.
   std::function<void(std::size_t thread, std::unique_ptr<ByteStream>, HostPort peer)> on_thread{};
@@ -32,13 +32,13 @@ class StreamServer {
  public:
   using Accepted = std::function<void(std::unique_ptr<ByteStream>, HostPort peer)>;
 
-  // Connections are refused before they would take the files that the log needs.
+  // Rejects connections that would use the file descriptors reserved for the log.
   StreamServer(runtime::Shard& shard, StreamServerOptions options, Accepted accepted);
   ~StreamServer();
   StreamServer(const StreamServer&) = delete;
   StreamServer& operator=(const StreamServer&) = delete;
 
-  // Port 0 picks a free port; returns the bound port. kConflict names the port when it is in use.
+  // Port 0 picks a free port. Returns the bound port, or kConflict with its number if it is in use.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
   // Accepted streams stay open.
   void stop_accepting();

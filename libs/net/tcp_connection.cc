@@ -113,7 +113,7 @@ void TcpConnection::sweep() {
 std::size_t TcpConnection::output_memory() const {
   const std::size_t own = output_.memory();
   if (!write_waiting_ || output_pending() == 0) return own;
-  // The kernel takes nothing more: it has its part, and so has a thread that works the socket.
+  // The kernel's send buffer is full, and so is the socket thread's, if there is one. Count them.
   return own + (set_->limits().threads == nullptr ? 1 : 2) * kUnsentBytesMax;
 }
 
@@ -138,8 +138,8 @@ void TcpConnection::shrink() {
 void TcpConnection::drop() {
   input_->reset();
   output_.reset();
-  write_failed_ = true;  // the peer gets no part of what there was
-  // Nor what the kernel has, which would go on offering it for minutes.
+  write_failed_ = true;  // the peer gets none of the discarded output
+  // Also discard the kernel's buffer, which it would keep retransmitting for minutes.
   stream_->abandon();
   note_buffers();
   fail(Severity::kRoutine, "closed to free buffer memory");

@@ -109,11 +109,11 @@ class TcpConnection final : public Connection,
 
   OutputQueue output_;
   std::uint64_t received_ = 0;
-  Time iteration_end_{};              // of its requests
+  Time iteration_end_{};              // the deadline for its requests in this iteration
   std::size_t iteration_output_ = 0;  // it also yields when this much output is pending
   std::size_t cheap_commands_ = 0;    // in this loop iteration
-  Time input_moved_{};                // while a frame is incomplete
-  Time output_moved_{};               // while output waits for the peer
+  Time input_moved_{};                // last progress of an incomplete frame
+  Time output_moved_{};               // last progress of pending output
   std::uint64_t active_tick_;
   std::uint64_t write_tick_;
 

@@ -88,7 +88,7 @@ BufferHolder::Stuck TcpFrameChannel::stuck(Time now) const {
 
 void TcpFrameChannel::drop() {
   free_buffers();
-  write_failed_ = true;  // the peer gets no part of what there was
+  write_failed_ = true;  // the peer gets none of the discarded output
   note_buffers();
   fail("closed to free buffer memory", false);
 }
@@ -111,7 +111,7 @@ void TcpFrameChannel::on_readable() {
   arm_read();  // after a full read, the rest is read in a later loop iteration
 }
 
-// Bytes received; 0 when there are none now or the channel has failed.
+// Returns the bytes received, or 0 if none are available or the channel has failed.
 std::size_t TcpFrameChannel::receive(std::span<char> room) {
   const auto [got, failure] = stream_->read(room);
   if (!failure.empty()) fail(failure, false);
@@ -136,7 +136,7 @@ std::size_t TcpFrameChannel::consume(std::span<char> bytes) {
   return used;
 }
 
-// Checks the two lengths as soon as they are there. At least the first one is.
+// Checks each length field as soon as it has arrived. `bytes` holds at least the first one.
 bool TcpFrameChannel::valid_start(std::span<const char> bytes) {
   const std::size_t size = frame_bytes(bytes.data());
   const FrameOptions& options = set_->options();
@@ -228,7 +228,7 @@ void TcpFrameChannel::end_iteration() {
   if (!open_) finish_close();
 }
 
-// One writev. Drops what the kernel has taken.
+// Calls writev once, and removes the bytes that were written.
 void TcpFrameChannel::offer_output() {
   std::array<std::string_view, kChunksPerWrite> pieces;
   std::size_t count = 0, skip = sent_;

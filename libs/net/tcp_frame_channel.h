@@ -87,10 +87,10 @@ class TcpFrameChannel final : public FrameChannel,
 
   FrameInput input_;
   std::deque<std::string> chunks_;
-  std::size_t sent_ = 0;     // of the first chunk
-  std::size_t pending_ = 0;  // bytes of all chunks that were not taken
-  Time input_moved_{};       // while a frame is incomplete
-  Time output_moved_{};      // while output waits for the peer
+  std::size_t sent_ = 0;     // bytes written from the first chunk
+  std::size_t pending_ = 0;  // unwritten bytes in all chunks
+  Time input_moved_{};       // last progress of an incomplete frame
+  Time output_moved_{};      // last progress of pending output
 };
 
 }  // namespace gantry::net
