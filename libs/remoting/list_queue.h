@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests for lists take as long as the tables are large. After a long one, the next has to wait
-// for as long as that took. So long lists get at most half of the event loop, however many
-// connections ask for them. Connections take turns. Lives on the shard of its server.
+// Throttles list requests, whose cost grows with the tables. After a slow one, the next waits for
+// as long as that one took. So they get at most half of the event loop, however many connections
+// send them. Connections are served round-robin. Lives on the shard of its server.
 #pragma once
 
 #include <cstddef>
@@ -21,10 +21,10 @@ class ListQueue {
  public:
   using Serve = std::function<void(Exchange&)>;
 
-  // Both outlive it.
+  // Both arguments must outlive the queue.
   ListQueue(runtime::Loop& loop, const ExchangeHooks& hooks) : loop_(loop), hooks_(hooks) {}
 
-  // Serves the request now or later, or answers that too many wait.
+  // Serves the request now or later, or rejects it if too many are waiting.
   void take(Exchange& exchange, Serve serve);
 
  private:

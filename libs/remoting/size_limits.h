@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How much a server reads on its event loop in one go (docs/reference/limits.md).
+// Limits how much input a server decodes at once on its event loop (docs/reference/limits.md).
 #pragma once
 
 #include <string_view>
@@ -9,10 +9,10 @@
 
 namespace gantry::remoting {
 
-// Call it before the JSON of a client is decoded, be it a request or a response.
+// Call it before decoding JSON from a client, in a request or a response.
 Result<void> check_body_size(std::string_view body);
 
-// For the request filters of both servers. False: the request has been refused.
+// For the request filters of both servers. Returns false if it has rejected the request.
 bool admit_size(Exchange& exchange, bool body_has_own_limit);
 
 }  // namespace gantry::remoting
