@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Users and their rules as tools say and hear of them (codes 3001 to 3010). Plain values.
+// Users and their access rules in requests and responses (codes 3001 to 3010). Plain values.
 #pragma once
 
 #include <optional>
@@ -30,7 +30,7 @@ struct AclRuleInfo {
 };
 
 struct AclPolicyInfo {
-  std::string type;  // Custom, Default; empty: Custom
+  std::string type;  // Custom or Default; empty means Custom
   std::vector<AclRuleInfo> rules;
   bool operator==(const AclPolicyInfo&) const = default;
 };
@@ -43,7 +43,7 @@ struct AclInfo {
   static Result<AclInfo> from_json(std::string_view body);
 };
 
-// Arrays of them.
+// Convert between lists of users or ACLs and JSON arrays.
 std::string to_json(const std::vector<UserInfo>& users);
 std::string to_json(const std::vector<AclInfo>& acls);
 Result<std::vector<UserInfo>> users_from_json(std::string_view body);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The requests with which a backup is read from a member. The bodies of their answers are the
-// bytes.
+// The requests that read a backup from a member. Each response has the bytes as its body.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +9,8 @@ namespace gantry::protocol {
 
 inline constexpr std::int64_t kBackupPieceBytes = 4 << 20;
 
-// 290003: committed bytes of one log file. The fields of every answer describe the log (see
-// backup::Source::Extent), so a request for no bytes asks for those.
+// 290003: reads committed bytes of one log file. Every response has fields that describe the log
+// (see backup::Source::Extent). A request for 0 bytes gets only those fields.
 struct ReadLogHeader {
   std::int64_t position = 0;
   std::int64_t bytes = 0;  // at most kBackupPieceBytes
@@ -22,10 +21,10 @@ struct ReadLogHeader {
   }
 };
 
-// 290004: a piece of a snapshot. The answer has the fields `begin` and `end` of the log that
-// belongs to it, its `bytes` in all, the `term`, the `membership`, and the number of `segments`.
+// 290004: reads a piece of a snapshot. The response has these fields: `begin` and `end` of the
+// snapshot's log, its total size in `bytes`, `term`, `membership`, and the number of `segments`.
 struct ReadStateHeader {
-  std::int64_t end = -1;  // names the snapshot; -1: a new one
+  std::int64_t end = -1;  // identifies the snapshot; -1 requests a new one
   std::int64_t offset = 0;
 
   static void fields(auto& f, auto& t) {

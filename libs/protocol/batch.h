@@ -18,7 +18,8 @@ struct BatchItem {
   std::string_view properties;
 };
 
-// Views into `body`. kCorrupt names the item and what does not fit; an empty batch is an error.
+// The items point into `body`. Fails with kCorrupt, which names the invalid item and the reason. An
+// empty batch is an error.
 Result<std::vector<BatchItem>> decode_batch(std::string_view body);
 void append_batch_item(std::string& body, const BatchItem& item);
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the typed bodies become JSON and back. Private to libs/protocol. A struct takes part by a
-// template describe(F& f, T& t) that names its members once, in alphabetical order as Java writes
-// them; an enum by enum_names(T), its names in ordinal order.
+// Converts typed bodies to and from JSON. Private to libs/protocol. A struct provides a template
+// describe(F& f, T& t) that lists its members once, in alphabetical order as Java writes them. An
+// enum provides enum_names(T), which returns its names in ordinal order.
 //
-// Writing: optionals that are empty are left out, enums are names, integer keys are quoted, keys of
-// a MessageQueueMap are objects without quotes. Reading: unknown members are ignored, missing and
-// null members keep their default, enums may be ordinals, numbers and booleans may be strings.
+// Writing: empty optionals are omitted, enums are names, integer keys are quoted, and the keys of a
+// MessageQueueMap are unquoted objects. Reading: unknown members are ignored, missing and null
+// members keep their default, enums may be ordinals, and numbers and booleans may be strings.
 #pragma once
 
 #include <charconv>
@@ -54,7 +54,7 @@ void read(JsonNode node, std::int32_t& out, ReadStatus& status);
 void read(JsonNode node, std::int64_t& out, ReadStatus& status);
 void read(JsonNode node, double& out, ReadStatus& status);
 void read(JsonNode node, Language& out, ReadStatus& status);
-// Index of the name or the ordinal in the node.
+// Returns the index in `names` of the node's value, which is a name or an ordinal.
 std::size_t read_enum(JsonNode node, std::span<const std::string_view> names, ReadStatus& status);
 void read_key(std::string_view text, std::int64_t& out, ReadStatus& status);
 void read_key(std::string_view text, std::int32_t& out, ReadStatus& status);
@@ -92,7 +92,7 @@ struct FieldWriter {
   }
   template <class T>
   void read_only(std::string_view /*name*/, const T& /*value*/) {}
-  // A member of the wire form that we neither keep nor need, always written the same.
+  // Writes a member of the wire format that Gantry does not use. Its value is constant.
   void fixed(std::string_view name, std::string_view json) { out.key(name).raw(json); }
 };
 

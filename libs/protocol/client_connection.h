@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is connected: ConsumerConnection (203), ProducerConnection (204), ProducerTableInfo (328).
+// Connected clients: ConsumerConnection (203), ProducerConnection (204), ProducerTableInfo (328).
 #pragma once
 
 #include <cstdint>

@@ -13,8 +13,8 @@
 
 namespace gantry::protocol {
 
-// If request 106 has this field, so does the response: the name of each broker set whose members
-// have all left, one per line.
+// If request 106 has this field, so does the response. There it lists the broker sets whose members
+// have all left, one name per line.
 inline constexpr std::string_view kAbsentSetsField = "gantryAbsentSets";
 
 struct ClusterInfo {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The codes of the remoting protocol: every request code some process of RocketMQ 5.3 handles, and
-// every response code that travels. Both enums have int32 as underlying type, as on the wire.
+// The codes of the remoting protocol: every request code that a process of RocketMQ 5.3 handles,
+// and every response code that is sent. Both enums are int32, as on the wire.
 #pragma once
 
 #include <array>
@@ -272,7 +272,7 @@ enum class ResponseCode : std::int32_t {
 constexpr std::int32_t to_int(RequestCode code) { return static_cast<std::int32_t>(code); }
 constexpr std::int32_t to_int(ResponseCode code) { return static_cast<std::int32_t>(code); }
 
-// Which process answers a request. Server pushes are handled by clients.
+// The process that handles a request. Server pushes are handled by clients.
 enum class HandlerSide : std::uint8_t {
   kNameServer,
   kBroker,
@@ -737,9 +737,9 @@ inline constexpr std::array kResponseCodes = {
     ResponseCodeInfo{ResponseCode::kPolicyNotExist, "POLICY_NOT_EXIST"},
 };
 
-// The table row of a code; nullptr for codes the tables do not have.
+// Returns the table row of a code, or nullptr if the code is unknown.
 const RequestCodeInfo* find_request_code(std::int32_t code);
-// RocketMQ's name; "UNKNOWN" for codes the tables do not have.
+// Returns RocketMQ's name of a code, or "UNKNOWN".
 std::string_view request_code_name(std::int32_t code);
 std::string_view response_code_name(std::int32_t code);
 

@@ -17,10 +17,11 @@
 
 namespace gantry::protocol {
 
-inline constexpr std::size_t kFrameBytesMax = 16777216;  // with the length field; larger: close
+// The limit includes the length field. A larger frame closes the connection.
+inline constexpr std::size_t kFrameBytesMax = 16777216;
 inline constexpr std::int32_t kFlagResponse = 1;
 inline constexpr std::int32_t kFlagOneway = 2;
-// Ordinal of RocketMQ release 5.3.3: what Gantry answers as its version.
+// The version that Gantry reports: the ordinal of RocketMQ release 5.3.3.
 inline constexpr std::int32_t kVersion = 479;
 
 enum class SerializeType : std::uint8_t { kJson = 0, kRocketmq = 1 };
@@ -57,16 +58,16 @@ struct ExtField {
 inline constexpr std::size_t kExtFieldsMax = 512;
 inline constexpr std::size_t kExtKeyBytesMax = 255;
 
-// The extFields of a decoded command, views into the frame. Order as received; a key that comes
-// twice: the last wins. Nulls are dropped, numbers and booleans kept as their text.
-// A handler that needs most fields of a request walks all() once; find() is for the odd field.
+// The extFields of a decoded command, as views into the frame and in the order received. If a key
+// is repeated, the last value wins. Nulls are dropped; numbers and booleans are kept as text. A
+// handler that needs most fields should iterate over all() once; find() is for occasional lookups.
 class ExtFields {
  public:
   void add(std::string_view key, std::string_view value);
   void erase(std::string_view key);
   void clear();
   std::span<const ExtField> all() const;
-  bool present() const { return present_; }  // false: the header had no extFields member at all
+  bool present() const { return present_; }  // false if the header has no extFields member
   void set_present() { present_ = true; }
 
   std::optional<std::string_view> find(std::string_view key) const {
@@ -78,7 +79,7 @@ class ExtFields {
     return field == nullptr ? std::string_view() : field->value;
   }
   bool get_bool(std::string_view key, bool fallback) const;
-  // nullopt when absent or not a whole decimal number of that width.
+  // Return nullopt if the field is absent or is not a decimal integer that fits the type.
   std::optional<std::int32_t> get_int32(std::string_view key) const;
   std::optional<std::int64_t> get_int64(std::string_view key) const;
 
@@ -95,8 +96,8 @@ class ExtFields {
   std::array<ExtField, kInline> inline_;  // the first inline_count_ are set
   std::size_t inline_count_ = 0;
   std::vector<ExtField> spill_;  // all fields, once there are more than kInline
-  std::uint64_t seen_ = 0;       // a bit for the slot of every key: a clear bit saves the search
-  std::array<std::uint8_t, 64> first_in_{};  // where each slot's first key probably is in all()
+  std::uint64_t seen_ = 0;       // one bit per occupied slot; a clear bit skips the search
+  std::array<std::uint8_t, 64> first_in_{};  // per slot, the likely index of its first key in all()
   bool present_ = false;
 };
 
@@ -133,7 +134,7 @@ inline std::span<const ExtField> ExtFields::all() const {
   return spill_;
 }
 
-// Valid as long as the frame's bytes. Reusable: decode() resets it and keeps its capacity.
+// Valid as long as the frame's bytes are. Reusable: decode() resets it and keeps its capacity.
 struct CommandView {
   std::int32_t code = 0;
   Language language = Language::kJava;
@@ -151,7 +152,7 @@ struct CommandView {
 
   bool is_response() const { return (flag & kFlagResponse) != 0; }
   bool is_oneway() const { return (flag & kFlagOneway) != 0; }
-  // Of the remark, and of the keys and values of the fields.
+  // The total size of the remark and of the fields' keys and values.
   std::size_t header_text_bytes() const {
     std::size_t bytes = remark.value_or("").size();
     for (const ExtField& field : ext.all()) bytes += field.key.size() + field.value.size();
@@ -160,10 +161,10 @@ struct CommandView {
 };
 
 // Decodes one frame without its 4-byte length field. JSON strings are unescaped in place: `frame`
-// is modified and must outlive `out`. Errors: kCorrupt with what is wrong and at which byte.
+// is modified and must outlive `out`. Fails with kCorrupt, which gives the reason and the byte.
 Result<void> decode(std::span<char> frame, CommandView& out);
 
-// An owned command: requests we send, and answers of handlers that are not on the hot path.
+// An owned command, for outgoing requests and for responses that are not on the hot path.
 struct Command {
   std::int32_t code = 0;
   Language language = Language::kCpp;
@@ -184,9 +185,9 @@ struct Command {
   std::optional<std::string_view> find(std::string_view key) const;
   bool is_response() const { return (flag & kFlagResponse) != 0; }
 };
-// Copies a view (for answers that outlive the frame).
+// Copies a view, for responses that outlive the frame.
 Command to_command(const CommandView& view);
-// Valid as long as the command.
+// The view is valid as long as the command is.
 CommandView to_view(const Command& command);
 
 // Longer remarks are truncated when written: they are for people, and a header's length is 24 bits.
@@ -205,7 +206,7 @@ class ResponseWriter {
   ResponseWriter(std::string& out, std::int32_t code, std::int32_t opaque);
   ResponseWriter(const ResponseWriter&) = delete;
   ResponseWriter& operator=(const ResponseWriter&) = delete;
-  // The value is escaped; the key is a name of ours and needs none.
+  // The value is escaped. The key is not, because it is one of Gantry's own names.
   void ext(std::string_view key, std::string_view value);
   void ext(std::string_view key, std::int64_t value);
   // Escaped, truncated to kRemarkBytesMax; call after the last ext().
@@ -229,9 +230,9 @@ class ResponseWriter {
   bool first_ext_ = true;
 };
 
-// The fixed-width ROCKETMQ binary header, for our own client and for tests (we always answer JSON).
-// It has 16 bits for code and version: only their low halves travel. Keys over 32767 bytes are left
-// out.
+// Encodes with the fixed-width ROCKETMQ binary header, for Gantry's client and for tests (responses
+// are always JSON). Code and version are truncated to their low 16 bits. Keys longer than 32767
+// bytes are omitted.
 void encode_rocketmq(const Command& command, std::string& out);
 
 }  // namespace gantry::protocol

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// JSON headers that leave: members in alphabetical order, as Java writes them.
+// Writes JSON headers, with members in alphabetical order as Java writes them.
 #include <array>
 #include <cassert>
 #include <charconv>
@@ -14,7 +14,7 @@ namespace gantry::protocol {
 namespace {
 
 constexpr std::size_t kLengths = 8;       // the length field, and serialize type with header length
-constexpr std::size_t kNumberBytes = 20;  // of an int64 with its sign
+constexpr std::size_t kNumberBytes = 20;  // the longest int64, with its sign
 
 [[gnu::always_inline]] inline char* put_raw(char* at, std::string_view text) {
   if (!text.empty()) std::memcpy(at, text.data(), text.size());
@@ -27,7 +27,7 @@ char* put_decimal(char* at, std::int64_t value) {
   return at + 1;
 }
 
-// At most `size` bytes, not ending inside a UTF-8 sequence.
+// Truncates `text` to at most `size` bytes without splitting a UTF-8 sequence.
 std::string_view cut(std::string_view text, std::size_t size) {
   if (text.size() <= size) return text;
   while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size;

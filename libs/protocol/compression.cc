@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::size_t kChunk = 64U << 10;
 
-// Room for at least one more chunk behind the `used` bytes; false when that would pass the limit.
-// One byte more than the limit is allowed, so that a body of exactly the limit comes to its end.
+// Makes room for at least one more chunk after the `used` bytes. Returns false if that would exceed
+// the limit. One extra byte is allowed, so that a body of exactly the limit can reach its end.
 bool grow(std::string& out, std::size_t used, std::size_t bytes_max) {
   if (used < out.size()) return true;
   if (used > bytes_max) return false;

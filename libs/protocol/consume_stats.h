@@ -20,8 +20,8 @@ struct OffsetWrapper {
   std::int64_t broker_offset = 0;
   std::int64_t consumer_offset = 0;
   std::int64_t pull_offset = 0;
-  std::int64_t last_timestamp_ms = 0;  // store time of message consumer_offset - 1; 0 = none
-  // Gantry only. With POP, one message that fails holds the offset back, and these lie behind it.
+  std::int64_t last_timestamp_ms = 0;  // store time of message consumer_offset - 1, or 0
+  // Gantry only: messages acknowledged after consumer_offset, which one failing POP can hold back.
   std::optional<std::int64_t> acknowledged{};
   // Gantry only, on request: the consumer lag, which takes the group's filter into account.
   std::optional<std::int64_t> unconsumed{};
@@ -29,17 +29,17 @@ struct OffsetWrapper {
   // Gantry only, on request: the group's connected consumers that have asked for this queue.
   std::optional<std::int32_t> readers{};
 
-  // As Apache RocketMQ's tools show it.
+  // The lag as Apache RocketMQ's tools show it.
   std::int64_t offset_difference() const {
     return std::max<std::int64_t>(0, broker_offset - consumer_offset);
   }
-  // Messages that are not consumed yet. Those before `begin` have been deleted.
+  // The number of unconsumed messages. Messages before `begin` have been deleted and do not count.
   std::int64_t lag(std::int64_t begin = 0) const {
     if (unconsumed) return *unconsumed;
     return std::max<std::int64_t>(
         0, broker_offset - std::max(consumer_offset + acknowledged.value_or(0), begin));
   }
-  // Those of them that consumers have.
+  // The part of lag() that has been delivered to consumers.
   std::int64_t in_flight() const {
     return std::clamp<std::int64_t>(pull_offset - consumer_offset - acknowledged.value_or(0), 0,
                                     lag());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a consumer says of itself (307), and of a message that it was asked to consume (309).
+// A consumer's report on itself (307), and on a message that it was asked to consume (309).
 #pragma once
 
 #include <cstdint>
@@ -15,19 +15,19 @@
 
 namespace gantry::protocol {
 
-// Over the last minute; times in ms, rates a second.
+// Covers the last minute. Times are in ms, and rates are per second.
 struct ConsumeStatus {
   double pull_rt = 0;
   double pull_tps = 0;
   double consume_rt = 0;
   double consume_ok_tps = 0;
   double consume_failed_tps = 0;
-  std::int64_t consume_failed_messages = 0;  // of the last hour
+  std::int64_t consume_failed_messages = 0;  // in the last hour
 
   bool operator==(const ConsumeStatus&) const = default;
 };
 
-// A queue that the consumer holds. 0: it has not done so yet, or does not say.
+// A queue that the consumer holds. 0 means that the event has not happened or was not reported.
 struct HeldQueue {
   std::int64_t last_pull_ms = 0;
   std::int64_t last_consume_ms = 0;
@@ -35,7 +35,7 @@ struct HeldQueue {
   // Messages that it has pulled and not consumed yet.
   std::int64_t cached_min = 0, cached_max = 0;
   std::int32_t cached_count = 0, cached_mib = 0;
-  // Those that an orderly consumer is working on; Java calls them a transaction.
+  // Messages that an orderly consumer is processing. Java calls them a transaction.
   std::int64_t taken_min = 0, taken_max = 0;
   std::int32_t taken_count = 0;
   bool locked = false, dropped = false;
@@ -49,7 +49,7 @@ struct ConsumerRunningInfo {
   std::map<std::string, ConsumeStatus, std::less<>> status;  // by topic; wire name: statusTable
   std::map<std::string, std::string, std::less<>> properties;
   std::vector<SubscriptionData> subscriptions;
-  std::optional<std::string> stack;  // of its threads, if that was asked for
+  std::optional<std::string> stack;  // stack traces of its threads, if requested
 
   bool operator==(const ConsumerRunningInfo&) const = default;
 

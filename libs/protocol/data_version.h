@@ -14,7 +14,7 @@ namespace gantry::protocol {
 struct DataVersion {
   std::int64_t state_version = 0;  // version of the state machine behind the table
   std::int64_t timestamp_ms = 0;   // Unix epoch ms of the last change
-  std::int64_t counter = 0;        // changes since the table was made
+  std::int64_t counter = 0;        // changes since the table was created
 
   bool operator==(const DataVersion&) const = default;
 

@@ -14,7 +14,7 @@ namespace gantry::protocol {
 // A topic attribute: property names, separated by semicolons or spaces.
 inline constexpr std::string_view kDedupIgnoreAttribute = "dedup.ignore";
 
-// Case does not matter, and a final '*' stands for any ending.
+// Ignores case. A trailing '*' matches any suffix.
 constexpr bool matches_property(std::string_view pattern, std::string_view name) {
   if (!pattern.ends_with('*')) return equal_ignoring_case(pattern, name);
   pattern.remove_suffix(1);

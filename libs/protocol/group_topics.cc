@@ -10,7 +10,7 @@
 namespace gantry::protocol {
 namespace {
 
-// Stored in the names of topics, so it never changes. It maps its own result to itself.
+// The result is stored in topic names, so this function must never change. It is idempotent.
 std::string name_or_digest(std::string_view name) {
   constexpr std::size_t kPartBytesMax = 120;
   constexpr std::string_view kAllowed =

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The topics that each consumer group has for itself: of messages that it gets again, and of dead
-// letters, which it has failed to consume too often.
+// Each consumer group's own topics: retry topics for redeliveries, and the dead-letter topic for
+// messages that the group has failed to consume too often.
 #pragma once
 
 #include <string>
@@ -19,13 +19,14 @@ inline bool is_dlq_topic(std::string_view topic) { return topic.starts_with(kDlq
 inline std::string retry_topic(std::string_view group) {
   return std::string(kRetryTopicPrefix).append(group);
 }
-// POP has one for each topic. The second is how RocketMQ names it with enableRetryTopicV2. For a
-// light message queue, a digest replaces each name that cannot be part of a topic's name.
+// POP has one retry topic per group and topic. The v2 name is RocketMQ's with enableRetryTopicV2.
+// For a light message queue, a digest replaces each name that cannot be part of a topic's name.
 std::string pop_retry_topic(std::string_view group, std::string_view topic);
 std::string pop_retry_topic_v2(std::string_view group, std::string_view topic);
-// The topic whose POP retry topic this is for the group; otherwise `topic` itself.
+// If `topic` is a POP retry topic of the group, returns the original topic; otherwise `topic`.
 std::string_view popped_topic(std::string_view group, std::string_view topic);
-// Clients join the names without digests. Any topic other than such a retry topic stays as it is.
+// Converts a client's name of a POP retry topic, which has no digests, into the stored name. Other
+// names are returned unchanged.
 std::string stored_pop_topic(std::string_view group, std::string_view named);
 inline std::string dlq_topic(std::string_view group) {
   return std::string(kDlqTopicPrefix).append(group);

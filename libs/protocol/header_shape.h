@@ -30,8 +30,7 @@ class HeaderShape {
 
   // Succeeds only if decode() would give the same request for `header`, apart from `values`. Values
   // that are part of the fixed text are left unchanged. The others are unescaped into `text`, which
-  // needs room for header.size() bytes. Returns the end of them, or null if `header` does not
-  // match.
+  // needs room for header.size() bytes. Returns their end, or null if `header` does not match.
   char* match(std::string_view header, HeaderValues& values, char* text) const;
 
  private:

@@ -10,7 +10,7 @@ struct ProducerData {
   std::string group_name;
 };
 
-// The heartbeat with its producers as objects, as they travel.
+// The wire form of a heartbeat, in which producers are objects.
 struct HeartbeatWire {
   std::string client_id;
   std::vector<ProducerData> producers;

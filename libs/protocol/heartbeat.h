@@ -28,7 +28,7 @@ struct HeartbeatData {
   std::string client_id;
   std::vector<std::string> producer_groups;  // groupName of each producerDataSet entry
   std::vector<ConsumerData> consumers;
-  std::int32_t heartbeat_fingerprint = 0;  // not 0: heartbeat V2
+  std::int32_t heartbeat_fingerprint = 0;  // nonzero for heartbeat V2
   bool without_sub = false;                // V2: subscriptions are unchanged, do not clear them
 
   bool operator==(const HeartbeatData&) const = default;

@@ -40,7 +40,7 @@ struct ResentLetter {
 struct TransactionsHeader {
   static constexpr std::int32_t kCountMax = 1000;
 
-  std::string_view topic;  // empty: all that the user may see
+  std::string_view topic;  // if empty, all topics that the user may see
   std::int32_t count_max = 100;
 
   static void fields(auto& f, auto& t) {

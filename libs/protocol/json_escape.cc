@@ -59,7 +59,7 @@ bool is_plain_json_text(std::string_view text) {
     for (; end - p >= 8; p += 8) {
       if (any_json_special8(p)) return false;
     }
-    return !any_json_special8(end - 8);  // the rest, with bytes seen before
+    return !any_json_special8(end - 8);  // the last 8 bytes, which may overlap earlier ones
   }
   for (; p != end; ++p) {
     if (is_json_special(*p)) return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Text into JSON string content.
+// Escapes text for use in a JSON string.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace gantry::protocol {
 // that the result is always valid JSON. Plain text costs one pass and one append.
 void append_json_escaped(std::string& out, std::string_view text);
 
-// Whether `text` can stand between JSON quotes as it is.
+// Whether `text` needs no escaping in a JSON string.
 bool is_plain_json_text(std::string_view text);
 
 }  // namespace gantry::protocol

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How it goes fast: the bytes that matter inside strings (quote, backslash, control, non-ASCII) are
-// found 64 at a time as a bit mask, so that the end of a string is the next set bit and no byte of
-// plain content is looked at twice. Strings with escapes take the slower road of unescape().
+// For speed, the special bytes in strings (quote, backslash, control, non-ASCII) are found 64 at a
+// time as a bit mask. The end of a string is then the next set bit, and no byte of plain content is
+// read twice. Strings with escapes take the slow path, unescape().
 #include "protocol/json_header.h"
 
 #include <bit>
@@ -36,7 +36,7 @@ namespace {
          ((std::uint64_t{1} << left) - 1);
 }
 
-// Hands out the positions of special bytes in order; `end` after the last. A small value: loops
+// Yields the positions of special bytes in order, and then `end`. It is small, so that loops can
 // keep a copy in registers.
 class SpecialBytes {
  public:
@@ -57,7 +57,7 @@ class SpecialBytes {
     return at;
   }
 
-  // The first position at or after `from`, dropping those before.
+  // Returns the first position at or after `from`, and drops the earlier ones.
   [[gnu::always_inline]] char* pop_from(char* from) {
     if (from - block_ >= std::ptrdiff_t{kJsonBlock}) [[unlikely]] {
       block_ = from;
@@ -75,10 +75,10 @@ class SpecialBytes {
   const char* readable_end_;
 };
 
-// memmove for the runs between escapes: short, and `to` below `from`.
+// A memmove for the short runs between escapes. `to` must be below `from`.
 void move_down(char* to, const char* from, std::size_t size) {
   if (size >= 8) {
-    // Loaded first, because the copies before may overwrite it at its old place.
+    // Load the tail first, because the copies below may overwrite it.
     std::uint64_t tail;
     std::memcpy(&tail, from + size - 8, 8);
     for (std::size_t i = 0; i + 8 <= size; i += 8) {
@@ -117,7 +117,7 @@ class HeaderParser {
   void skip_space() {
     while (p_ < end_ && (*p_ == ' ' || *p_ == '\n' || *p_ == '\r' || *p_ == '\t')) ++p_;
   }
-  // Moves past `c`, and past space on both sides, of which there normally is none.
+  // Skips `c` and any whitespace around it. Normally there is no whitespace.
   bool expect(char c, std::string_view what) {
     if (peek() != c) [[unlikely]] {
       skip_space();
@@ -135,7 +135,7 @@ class HeaderParser {
     p_ += text.size();
     return true;
   }
-  // After a member or element: ',' (more follows) or `close`.
+  // After a member or element, consumes either ',' (sets `more`) or `close`.
   bool next_or_close(char close, bool& more);
   bool next_or_close_slow(char close, bool& more);
 
@@ -210,7 +210,7 @@ inline bool HeaderParser::parse_string(std::string_view& text) {
   return unescape(content, special, text);
 }
 
-// The string holds something else than plain ASCII; `special` is where.
+// Parses a string that is not plain ASCII. `special` points to its first special byte.
 bool HeaderParser::unescape(char* content, char* special, std::string_view& text) {
   char* to = special;
   for (char* from = special;;) {
@@ -284,7 +284,7 @@ bool HeaderParser::parse_scalar(std::optional<std::string_view>& text) {
   return true;
 }
 
-// A whole number of 32 bits.
+// Parses a 32-bit integer.
 [[gnu::always_inline]] inline bool HeaderParser::parse_int(std::int32_t& value) {
   constexpr std::ptrdiff_t kSafeDigits = 9;
   const char* p = p_;
@@ -300,7 +300,7 @@ bool HeaderParser::parse_scalar(std::optional<std::string_view>& text) {
   return true;
 }
 
-// Every other form: signs, ten digits, space behind; like Java also as a string; null is 0.
+// Handles signs, ten digits and trailing whitespace. Like Java, accepts a string. Null is 0.
 bool HeaderParser::parse_int_slow(std::int32_t& value) {
   skip_space();
   const char* const at = p_;
@@ -360,8 +360,8 @@ bool HeaderParser::parse_ext_fields() {
   return true;
 }
 
-// Adds fields of the form "key":"value", with plain text, as long as they come; most headers have
-// no others but the properties. Returns true if it has reached the end of the object.
+// Adds consecutive fields of the form "key":"value" with plain text. In most headers, only the
+// properties have another form. Returns true if it has reached the end of the object.
 inline bool HeaderParser::add_plain_fields() {
   const auto three_at = [](const char* at) { return load_raw<std::uint32_t>(at) & 0xFFFFFFU; };
   constexpr std::uint32_t kColon = '"' | ':' << 8 | '"' << 16, kComma = '"' | ',' << 8 | '"' << 16;

@@ -16,8 +16,8 @@ inline constexpr int kJsonDepthMax = 64;
 
 // Decodes `header` into the header fields of `out`, which the caller has reset. `header` is part of
 // a larger buffer that is readable up to `readable_end`; strings are unescaped in place. Accepts
-// what RFC 8259 accepts, a leading byte order mark, and nothing else. Errors: kCorrupt; byte
-// numbers count from the beginning of `header` plus `offset`.
+// exactly RFC 8259, plus a leading byte order mark. Fails with kCorrupt, which reports the position
+// in `header` plus `offset`.
 Result<void> decode_json_header(std::span<char> header, const char* readable_end,
                                 std::size_t offset, CommandView& out);
 

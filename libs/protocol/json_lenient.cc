@@ -65,7 +65,7 @@ bool LenientParser::parse_string(std::string_view& text) {
   return true;
 }
 
-// The string holds something else than plain ASCII, first at p_.
+// Parses a string that is not plain ASCII. p_ points to its first special byte.
 bool LenientParser::unescape(const char* begin, std::string_view& text) {
   std::string content(begin, p_);
   while (p_ < end_) {
@@ -126,7 +126,7 @@ bool LenientParser::parse_key(std::string_view& key, int depth) {
   }
   if (c == '-' || (c >= '0' && c <= '9')) return parse_number(key);
   if (c != '{') return fail("expected a key");
-  // The key's own nodes are dropped: it stays as its text, like a key in quotes would arrive.
+  // Drop the nodes of an object key and keep only its text, as if the key had been quoted.
   const char* const start = p_;
   const std::size_t nodes = document_.entries_.size();
   if (!parse_value({}, depth)) return false;

@@ -21,8 +21,8 @@ class JsonNode;
 
 class JsonDocument {
  public:
-  // `text` must outlive the document. Errors: kCorrupt with what is wrong at which byte, also for
-  // more than 64 levels or 4 million values; kUnsupported for fastjson's "$ref".
+  // `text` must outlive the document. Fails with kCorrupt (with reason and byte) for invalid JSON,
+  // more than 64 levels or more than 4 million values, and with kUnsupported for fastjson's "$ref".
   static Result<JsonDocument> parse(std::string_view text);
 
   JsonNode root() const;
@@ -31,7 +31,7 @@ class JsonDocument {
   friend class JsonNode;
   friend class LenientParser;
   struct Entry {
-    std::string_view key;  // inside an object: the key; of an object key its JSON text
+    std::string_view key;  // a member's key; JSON text if the key is an object
     std::string_view text;
     std::uint32_t end = 0;  // index after the last entry of this value
     JsonKind kind = JsonKind::kNull;
@@ -48,11 +48,11 @@ class JsonNode {
   bool is_object() const { return kind() == JsonKind::kObject; }
   bool is_array() const { return kind() == JsonKind::kArray; }
   bool is_string() const { return kind() == JsonKind::kString; }
-  // Content of a string, else the text of a number, true, false or null.
+  // The content of a string, or the text of a number, true, false or null.
   std::string_view text() const { return entry().text; }
   std::string_view key() const { return entry().key; }
 
-  // The last member of that name; nullopt when there is none or it is null.
+  // Returns the last member of that name, or nullopt if it is missing or null.
   std::optional<JsonNode> member(std::string_view name) const;
 
   // Calls fn(JsonNode) for each element or member, in order, until it returns false.

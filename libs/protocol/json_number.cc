@@ -21,7 +21,8 @@ bool overflows(const char* p, const char* end) {
   double value = 0;
   const auto [stop, error] = std::from_chars(p, end, value);
   if (error != std::errc::result_out_of_range) return false;
-  // Decimal exponent of the first digit that counts: far from 0, so only its sign matters.
+  // The decimal exponent of the first significant digit. It is far from 0, so only its sign
+  // matters.
   long long first_digit = 0;
   bool found = false;
   bool fraction = false;
@@ -33,7 +34,7 @@ bool overflows(const char* p, const char* end) {
     if (fraction && !found) --first_digit;
   }
   if (!found) return false;
-  constexpr long long kFar = 1'000'000'000'000;  // beyond what digits of a frame can balance
+  constexpr long long kFar = 1'000'000'000'000;  // more than a frame's digits can offset
   long long exponent = 0;
   if (p != end) {
     ++p;

@@ -8,12 +8,12 @@
 namespace gantry::protocol {
 
 struct JsonNumber {
-  std::size_t size = 0;  // bytes of the number; 0: there is none, and `what` says why
+  std::size_t size = 0;  // in bytes; 0 if there is no number, and `what` says why
   bool whole = true;     // without fraction and exponent
   std::string_view what;
 };
 
-// Looks for a number at `p`. A number that a double cannot hold because it is too large is refused.
+// Scans a number at `p`. Rejects a number that is too large for a double.
 JsonNumber scan_json_number(const char* p, const char* end);
 
 }  // namespace gantry::protocol

@@ -14,8 +14,8 @@ namespace gantry::protocol {
 
 inline constexpr std::size_t kJsonBlock = 64;
 
-// Whether a byte is more than itself inside a JSON string: quote, backslash, control character, or
-// part of a multi-byte UTF-8 sequence.
+// Whether a byte needs special handling in a JSON string: a quote, a backslash, a control
+// character, or part of a multi-byte UTF-8 sequence.
 inline bool is_json_special(char c) {
   const auto b = static_cast<unsigned char>(c);
   return b < 0x20 || b >= 0x80 || b == '"' || b == '\\';

@@ -10,11 +10,11 @@ namespace gantry::protocol {
 
 struct JsonEscape {
   unsigned point = 0;    // code point it stands for
-  std::size_t size = 0;  // bytes it takes; 0: not an escape, and `what` says why
+  std::size_t size = 0;  // in bytes; 0 for an invalid escape, and `what` says why
   std::string_view what;
 };
 
-// Value of four hex digits; -1 if one is not.
+// Returns the value of four hex digits, or -1 if any of them is invalid.
 inline int parse_hex4(const char* p) {
   int value = 0;
   for (int i = 0; i < 4; ++i) {
@@ -38,7 +38,7 @@ inline JsonEscape scan_json_unicode_escape(const char* p, const char* end) {
   const auto point = static_cast<unsigned>(unit);
   if (point < 0xD800 || point >= 0xE000) [[likely]]
     return {.point = point, .size = 6, .what = {}};
-  // Applications cut texts in the middle of a pair. Java stores such a half as a question mark.
+  // Applications truncate texts inside a surrogate pair. Java stores a lone surrogate as '?'.
   constexpr JsonEscape kHalf{.point = '?', .size = 6, .what = {}};
   if (point >= 0xDC00) return kHalf;
   const bool escape = end - p >= 12 && p[6] == '\\' && p[7] == 'u';
@@ -79,7 +79,7 @@ inline JsonEscape scan_json_escape(const char* p, const char* end) {
   }
 }
 
-// \u0001 to \u0009: how the separators of message properties arrive, several per send.
+// Matches \u0001 to \u0009. Each send has several, as the separators of its properties.
 inline bool is_separator_escape(const char* p, const char* end) {
   return end - p >= 6 && std::memcmp(p + 1, "u000", 4) == 0 && p[5] >= '1' && p[5] <= '9';
 }

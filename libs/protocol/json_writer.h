@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes compact JSON (no whitespace), which is what every RocketMQ client can read. Commas come by
-// themselves; that brackets match is the caller's duty. Single thread.
+// Writes compact JSON (no whitespace), which every RocketMQ client can read. Commas are inserted
+// automatically, but the caller must balance the brackets. Single thread.
 #pragma once
 
 #include <concepts>

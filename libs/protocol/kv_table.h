@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// KVTable: {"table":{k:v}}, all texts. Body of 28, 219 and of the answer to 103.
+// KVTable: {"table":{k:v}}, all strings. The body of 28, 219 and of the response to 103.
 #pragma once
 
 #include <map>

@@ -16,26 +16,26 @@
 
 namespace gantry::protocol {
 
-// Of these queues, and of consumer groups that need not be created.
+// The prefix of light message queues, and of consumer groups that need not be created.
 inline constexpr std::string_view kLightPrefix = "%LMQ%";
 inline constexpr std::size_t kLightQueueNameBytesMax = 255;
 inline constexpr std::size_t kLightQueuesPerMessageMax = 64;
 
-// The queue of a lite topic has the same prefix, and does not count.
+// Returns false for the queue of a lite topic, although it has the same prefix.
 inline bool has_light_prefix(std::string_view name) {
   return name.starts_with(kLightPrefix) && !is_lite_queue(name);
 }
-// With the prefix, and without commas and control characters.
+// A valid name has the prefix, and has no commas or control characters.
 bool is_valid_light_queue_name(std::string_view name);
 
-// The items of INNER_MULTI_DISPATCH, each once, without empty ones and those of lite topics. Stops
-// at one more than kLightQueuesPerMessageMax.
+// Returns the distinct items of INNER_MULTI_DISPATCH, except empty ones and those of lite topics.
+// Stops after kLightQueuesPerMessageMax + 1 items.
 std::vector<std::string_view> light_queue_names(std::string_view list);
 
 struct LightQueueEntry {
   std::string_view queue;
   QueueOffset offset;
-  LogPosition previous;  // -1: it is the first message
+  LogPosition previous;  // -1 for the queue's first message
 };
 // Appends the three properties.
 void append_light_queue_entries(std::string& properties, std::span<const LightQueueEntry> entries);

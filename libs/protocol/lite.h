@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lite topics: many short-lived queues inside one topic of the type LITE. How they are named, and
-// what clients and tools say and hear about them (codes 200071 to 200079).
+// Lite topics: many short-lived queues inside one topic of the type LITE. This file has their
+// naming rules, and the bodies of codes 200071 to 200079.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct LiteName {
 };
 inline bool is_lite_queue(std::string_view name) { return name.starts_with(kLiteQueuePrefix); }
 std::string lite_queue(std::string_view topic, std::string_view lite);
-// nullopt: it is no name of such a queue.
+// Returns nullopt if `queue` does not name a lite topic's queue.
 std::optional<LiteName> split_lite_queue(std::string_view queue);
 // 1 to 64 letters, digits, '-' and '_'.
 bool is_valid_lite_name(std::string_view name);
@@ -32,14 +32,14 @@ bool is_valid_lite_name(std::string_view name);
 enum class LiteAction : std::uint8_t { kAdd, kRemove, kReplaceAll, kRemoveAll };
 enum class LiteOffsetType : std::uint8_t { kPolicy, kOffset, kTail, kTimestamp };
 
-// Where a client wants to begin in the lite topics that it adds.
+// The offset at which a client starts in the lite topics that it adds.
 struct LiteOffset {
   LiteOffsetType type = LiteOffsetType::kPolicy;
-  std::int64_t value = 0;  // of a policy: 0 where the group is, 1 the begin, 2 the end
+  std::int64_t value = 0;  // for kPolicy: 0 = the group's offset, 1 = the begin, 2 = the end
   bool operator==(const LiteOffset&) const = default;
 };
 
-// A client says which lite topics it consumes. A name that comes twice counts once.
+// The lite topics that a client consumes. Repeated names count once.
 struct LiteSubscription {
   LiteAction action = LiteAction::kAdd;
   std::string client_id, group, topic;
@@ -58,7 +58,7 @@ struct LiteSubscriptionRequest {  // 200071
 struct BrokerLiteInfo {  // 200074
   std::int32_t queues = 0, queues_max = 0;
   std::int32_t subscriptions = 0, offsets = 0, news = 0, in_order = 0;
-  std::map<std::string, std::int32_t> topics;              // and after how many minutes they expire
+  std::map<std::string, std::int32_t> topics;              // topic -> expiration in minutes
   std::map<std::string, std::vector<std::string>> groups;  // by topic
   std::string to_json() const;
 };
@@ -89,7 +89,7 @@ struct LiteTopicInfo {  // 200076
 struct LiteClientInfo {  // 200077
   std::string topic, group, client_id;
   std::int64_t last_access_ms = 0;
-  std::int32_t lites = -1;  // -1: the client is not known
+  std::int32_t lites = -1;  // -1 if the client is unknown
   std::optional<std::vector<std::string>> queues;
   std::string to_json() const;
 };
@@ -104,9 +104,9 @@ struct LiteGroupOffsets {
 struct LiteGroupInfo {  // 200078
   std::string group, topic;
   std::optional<std::string> lite;
-  std::optional<LiteGroupOffsets> offsets;  // of that one
+  std::optional<LiteGroupOffsets> offsets;  // in `lite`
   std::int64_t lag = 0, oldest_ms = -1;
-  std::optional<std::vector<LiteLag>> most;  // those with the largest lag
+  std::optional<std::vector<LiteLag>> most;  // the lite topics with the largest lag
   std::string to_json() const;
   static Result<LiteGroupInfo> from_json(std::string_view body);
 };

@@ -20,8 +20,8 @@ struct TraceHeader {
   static constexpr std::size_t kKeyBytesMax = 1024;
 
   std::string_view key;            // a message id, an offset message id or a key
-  std::string_view topic;          // empty: all topics
-  std::string_view group;          // empty: all groups
+  std::string_view topic;          // if empty, all topics
+  std::string_view group;          // if empty, all groups
   std::int64_t below = INT64_MAX;  // MessageTraces::next of the previous page
 
   static void fields(auto& f, auto& t) {
@@ -95,7 +95,7 @@ enum class LagCause : std::uint8_t {
   kDeadLetters,
 };
 
-// These also bring about other reasons, and are listed before them.
+// Root causes also produce other causes, and are listed before them.
 constexpr bool is_root_cause(LagCause cause) {
   return cause == LagCause::kSubscriptionsDiffer || cause == LagCause::kFailing;
 }
@@ -150,7 +150,7 @@ struct LagReason {
   LagCause reason = LagCause::kUnknown;
   std::string detail;
   std::string topic{};
-  std::int32_t queue = -1;   // -1: all queues
+  std::int32_t queue = -1;   // -1 for all queues
   std::string message_id{};  // a message that shows the problem
 };
 
@@ -170,7 +170,7 @@ struct GroupExplanation {
   std::vector<LagReason> reasons;
   TopicFilters filters;
   std::int64_t oldest_waiting_ms = 0;  // a store time, or 0 without lag
-  // Earlier releases leave out the rest.
+  // Earlier releases omit the following fields.
   std::vector<Subscribers> subscribers{};
   std::vector<std::string> notes{};  // why reasons can be missing, as sentences for the user
   bool is_ordered = false;

@@ -22,8 +22,8 @@ struct DecodedMessageId {
 };
 Result<DecodedMessageId> decode_message_id(std::string_view id);
 
-// Unique ids in the form clients use (ip, pid, a random part, ms since the month began, counter),
-// for messages that come without one. One generator a shard.
+// Generates unique ids for messages that arrive without one, in the clients' format: ip, pid, a
+// random part, ms since the month began, and a counter. Each shard has its own generator.
 class UniqueIdGenerator {
  public:
   UniqueIdGenerator(const RecordHost& host, std::uint32_t pid, std::uint32_t random);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// MessageQueue: one queue of a topic on a broker. Maps keyed by it travel as JSON with unquoted
-// object keys, {{"brokerName":"b","queueId":0,"topic":"T"}:value}, which is what all readers
-// accept.
+// MessageQueue: one queue of a topic on a broker. Maps keyed by it are sent as JSON with unquoted
+// object keys, {{"brokerName":"b","queueId":0,"topic":"T"}:value}, which all readers accept.
 #pragma once
 
 #include <compare>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the headers of requests to NameServers say, by request code; see request_headers.h. The
-// registration of a broker (103) is in register_broker.h.
+// The headers of requests to NameServers, by request code; see request_headers.h. The registration
+// of a broker (103) is in register_broker.h.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@
 
 namespace gantry::protocol {
 
-// A field of 105. Gantry's tools and brokers get a response also at a site that turns clients away.
+// A field of 105. With it, Gantry's tools and brokers get routes at a site that rejects clients.
 inline constexpr std::string_view kOwnProgramField = "gantryProgram";
 
 struct GetRouteHeader {  // 105
   std::string_view topic;
-  bool standard_json = false;  // Gantry's NameServer writes nothing else
+  bool standard_json = false;  // Gantry's NameServer always writes standard JSON
   bool by_zone = false;
   std::string_view zone{};
 
@@ -70,7 +70,7 @@ struct RegisterTopicHeader {  // 217
 
 struct DeleteRouteHeader {  // 216
   std::string_view topic;
-  std::string_view cluster;  // empty: in all
+  std::string_view cluster;  // if empty, all clusters
 
   static void fields(auto& f, auto& t) {
     f.given("topic", t.topic);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What Apache RocketMQ keeps about messages that consumers have taken by POP: read when a store of
-// it is taken over.
+// Apache RocketMQ's records of popped messages. Gantry reads them when it takes over such a store.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +11,7 @@
 
 namespace gantry::protocol {
 
-// Which pop it is about, and from which queue.
+// Identifies a pop and its queue.
 struct PopOfQueue {
   std::string consumer_group, topic;
   std::int32_t queue_id = 0;
@@ -24,8 +23,8 @@ struct PopCheckpoint {
   PopOfQueue of;
   std::int64_t invisible_ms = 0;
   std::int32_t count = 0;
-  std::int32_t bits = 0;                // those that were acknowledged before it was written
-  std::vector<std::int32_t> distances;  // of each message from start_offset; empty: 0, 1, 2, …
+  std::int32_t bits = 0;                // marks the messages that were already acknowledged
+  std::vector<std::int32_t> distances;  // from start_offset, per message; if empty, 0, 1, 2, …
 
   static Result<PopCheckpoint> from_json(std::string_view body);
 };
@@ -33,7 +32,7 @@ struct PopCheckpoint {
 struct PopAck {
   PopOfQueue of;
   std::int64_t offset = -1;
-  std::vector<std::int64_t> offsets;  // of several at once
+  std::vector<std::int64_t> offsets;  // set for a batch ack
 
   static Result<PopAck> from_json(std::string_view body);
 };

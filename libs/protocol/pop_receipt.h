@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a consumer says when it acknowledges messages that it has taken by POP: one receipt for each
-// message (200051, 200053), or many deliveries at once (200151).
+// The acknowledgements of popped messages: one receipt per message (200051, 200053), or many
+// deliveries at once (200151).
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,21 @@
 
 namespace gantry::protocol {
 
-// The field extraInfo, which clients put together from the answer to their pop.
+// The field extraInfo, which clients build from the response to their pop.
 struct PopReceipt {
-  std::int64_t start_offset = 0;  // the first of its queue in that answer
+  std::int64_t start_offset = 0;  // the queue's first offset in that response
   std::int64_t popped_ms = 0;
   std::int64_t invisible_ms = 0;
   std::int32_t revive_queue_id = 0;
 
-  // kInvalidArgument: not the seven or more fields that a receipt has.
+  // Fails with kInvalidArgument unless `text` has the seven or more fields of a receipt.
   static Result<PopReceipt> parse(std::string_view text);
 };
 
-// Those of one queue that came with one answer.
+// Acknowledges messages of one queue that arrived in one pop response.
 struct BatchAck {
   std::string consumer_group, topic;
-  std::string retry;  // "0": of the topic; "1" or "2": of a retry topic of the group for it
+  std::string retry;  // "0" for the topic itself; "1" or "2" for the group's retry topic
   std::int32_t queue_id = 0;
   std::int32_t revive_queue_id = 0;
   std::int64_t start_offset = 0;
@@ -35,9 +35,9 @@ struct BatchAck {
   std::string bits;  // Base64; bit i, the lowest first, is the message at start_offset + i
 
   bool operator==(const BatchAck&) const = default;
-  // One answer to a pop brings far fewer.
+  // A pop response has far fewer messages.
   static constexpr std::size_t kMessagesMax = 1024;
-  // kInvalidArgument: `bits` is no Base64, or names more than kMessagesMax.
+  // Fails with kInvalidArgument if `bits` is not Base64 or names more than kMessagesMax messages.
   Result<std::vector<std::int64_t>> offsets() const;
 };
 

@@ -37,7 +37,7 @@ inline constexpr std::string_view kPopCk = "POP_CK";
 inline constexpr std::string_view kTimerDelaySec = "TIMER_DELAY_SEC";
 inline constexpr std::string_view kTimerDelayMs = "TIMER_DELAY_MS";
 inline constexpr std::string_view kTimerDeliverMs = "TIMER_DELIVER_MS";
-// Of a reply: who waits for it, and when the broker handed it over.
+// For a reply: the client that waits for it, and the time at which the broker pushed it.
 inline constexpr std::string_view kReplyToClient = "REPLY_TO_CLIENT";
 inline constexpr std::string_view kPushReplyTime = "PUSH_REPLY_TIME";
 // Set by brokers: when the message is due, when it was stored and when it was delivered.
@@ -46,19 +46,19 @@ inline constexpr std::string_view kTimerEnqueueMs = "TIMER_ENQUEUE_MS";
 inline constexpr std::string_view kTimerDequeueMs = "TIMER_DEQUEUE_MS";
 inline constexpr std::string_view kTimerPostponedMs = "TIMER_POSTPONED_FROM_MS";  // Gantry only
 inline constexpr std::string_view kTimerRecalledKey = "TIMER_DEL_UNIQKEY";
-// The lite topic that a message is for, and what the broker adds: its queue, and the offset there.
+// A message's lite topic. The broker adds the name of its queue and the offset in that queue.
 inline constexpr std::string_view kLiteTopic = "__LITE_TOPIC";
 inline constexpr std::string_view kLiteQueue = "INNER_MULTI_DISPATCH";
 inline constexpr std::string_view kLiteOffset = "INNER_MULTI_QUEUE_OFFSET";
 inline constexpr std::string_view kLightQueueLinks = "__GANTRY_PREVIOUS";  // see light_queue.h
-// For deduplication: what an application calls the message, and what the broker computes of it.
+// For deduplication: the application's key for the message, and the broker's digest of the message.
 inline constexpr std::string_view kIdempotencyKey = "IDEMPOTENCY_KEY";
 inline constexpr std::string_view kDigest = "__GANTRY_DEDUP";
 inline constexpr std::string_view kTransactionId = "__transactionId__";
 // Messages with the same key stay in order. gRPC clients call it the message group.
 inline constexpr std::string_view kShardingKey = "__SHARDINGKEY";
 inline constexpr std::string_view kPriority = "_SYS_MSG_PRIORITY_";
-// What gRPC clients say about the origin of a message.
+// The origin of a message, as gRPC clients report it.
 inline constexpr std::string_view kBornHost = "__BORNHOST";
 inline constexpr std::string_view kBornTimestamp = "BORN_TIMESTAMP";
 inline constexpr std::string_view kTraceContext = "TRACE_CONTEXT";
@@ -72,7 +72,7 @@ struct Property {
 #if defined(__SSE2__)
 inline constexpr std::size_t kPropertyBlock = 16;
 
-// for_each_property() for a text of at least one block. Entries are too short for memchr() to pay.
+// for_each_property() for a text of at least one block. Entries are too short for memchr() to help.
 template <class Fn>
 void for_each_property_by_blocks(std::string_view text, Fn& fn) {
   const char* name = text.data();
@@ -121,7 +121,7 @@ void for_each_property(std::string_view text, Fn&& fn) {
 // The value of the last entry with that name, which must contain neither separator.
 std::optional<std::string_view> find_property(std::string_view text, std::string_view name);
 
-// A property list that is edited; writes the text form, final 0x02 included.
+// An editable property list. Its text form includes the final 0x02.
 class Properties {
  public:
   Properties() = default;

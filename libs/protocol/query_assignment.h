@@ -39,7 +39,7 @@ struct MessageQueueAssignment {
 };
 
 struct QueryAssignmentResponse {
-  std::vector<MessageQueueAssignment> assignments;  // empty: the body is {}
+  std::vector<MessageQueueAssignment> assignments;  // if empty, the body is {}
 
   bool operator==(const QueryAssignmentResponse&) const = default;
 

@@ -24,7 +24,7 @@ std::string make_last_key(const QueryTarget& query, std::int64_t store_time_ms,
                      unique_key, position.v);
 }
 
-// Topics have no '@', but keys may have some: so the parts that are known are compared.
+// A key may contain '@' (a topic cannot), so compare the known parts instead of splitting.
 Result<LogPosition> parse_last_key(std::string_view last_key, const QueryTarget& query) {
   const std::string middle = middle_of(query);
   const std::size_t hour = std::min(last_key.find('@'), last_key.size());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What follows from the name of a queue alone, for brokers and tools. Pure functions.
+// Derives facts from the name of a queue alone, for brokers and tools. Pure functions.
 #pragma once
 
 #include <string_view>
@@ -13,13 +13,13 @@
 
 namespace gantry::protocol {
 
-// Whose rules and quotas apply to a queue. Either may be empty.
+// The topic and group whose rules and quotas apply to a queue. Either may be empty.
 struct QueueSubjects {
   std::string_view group, topic;
 };
 
-// A lite topic stands for its parent. A retry topic stands for its group, and %RETRY%group+topic
-// also for that topic.
+// A lite topic maps to its parent. A retry topic maps to its group, and %RETRY%group+topic also to
+// that topic.
 inline QueueSubjects subjects_of(std::string_view name) {
   QueueSubjects subjects{{}, name};
   if (is_retry_topic(name)) {
@@ -33,8 +33,8 @@ inline QueueSubjects subjects_of(std::string_view name) {
   return subjects;
 }
 
-// The offset of a record in the queue from which it was read. Its own field has only the offset in
-// its topic.
+// Returns a record's offset in the queue from which it was read. The record's own field holds only
+// its offset in its topic.
 inline QueueOffset offset_in(std::string_view queue, const RecordView& record) {
   if (!queue.starts_with(kLightPrefix) || queue == record.topic) return record.queue_offset;
   std::string_view names = find_property(record.properties, property::kLiteQueue).value_or("");

@@ -16,7 +16,7 @@
 
 namespace gantry::protocol {
 
-// The numbers of both enumerations are stored.
+// The numeric values of both enumerations are stored.
 enum class QuotaKind : std::uint8_t { kUser, kTopic, kGroup };
 inline constexpr std::array<std::string_view, 3> kQuotaKindNames = {"user", "topic", "group"};
 
@@ -77,7 +77,7 @@ inline constexpr auto kQuotaLimits = std::to_array<QuotaLimitInfo>({
 std::span<const std::string_view> enum_names(QuotaKind);
 std::span<const std::string_view> enum_names(QuotaLimit);
 
-// A quota as it is sent: with names, and not checked.
+// The wire form of a quota, with names instead of enums. Not validated.
 struct QuotaSpec {
   std::string kind, name;
   std::map<std::string, std::int64_t, std::less<>> limits;
@@ -93,7 +93,7 @@ struct Quota {
 
   QuotaKind kind = QuotaKind::kUser;
   std::string name;  // or a prefix with a final '*', or kDefaultName
-  std::array<std::int64_t, kQuotaLimits.size()> limits{};  // by QuotaLimit; 0: none
+  std::array<std::int64_t, kQuotaLimits.size()> limits{};  // by QuotaLimit; 0 = unlimited
 
   bool operator==(const Quota&) const = default;
 
@@ -103,7 +103,7 @@ struct Quota {
   std::string subject() const;  // "topic orders"
 
   QuotaSpec to_spec() const;
-  // kInvalidArgument names what is accepted.
+  // Fails with kInvalidArgument, which lists the accepted values.
   static Result<Quota> of(const QuotaSpec& spec);
 };
 
@@ -113,7 +113,7 @@ struct GetQuotasHeader {
   static void fields(auto& f, auto& t) { f.may("consumerGroup", t.group); }
 };
 
-// A limit that has lately delayed or rejected requests other than reads.
+// A limit that has recently delayed or rejected requests other than reads.
 struct ReachedLimit {
   QuotaKind kind = QuotaKind::kUser;
   std::string quota_name;
@@ -125,11 +125,11 @@ struct ReachedLimit {
 
 struct QuotaList {
   std::vector<QuotaSpec> quotas;
-  // The groups that have lately waited for a quota, with its subject.
+  // The groups that were recently throttled, each with the subject of its quota.
   std::map<std::string, std::string, std::less<>> throttled;
   std::optional<std::vector<ReachedLimit>> reached{};  // absent if there is none
 
-  // Null: there is none with exactly this name.
+  // Returns null if no quota has exactly this name.
   const QuotaSpec* find(std::string_view kind, std::string_view name) const;
 
   std::string to_json() const;

@@ -40,7 +40,8 @@ Result<RecallHandle> decode_recall_handle(std::string_view text) {
   RecallHandle handle{std::string(parts[1]), std::string(parts[2]), 0, std::string(parts[4])};
   if (count < kParts || parts[0] != "v1" || !read_decimal(parts[3], handle.deliver_ms) ||
       handle.topic.empty() || handle.broker_name.empty() || handle.unique_key.empty() ||
-      bytes->find_first_of("\x01\x02") != std::string::npos) {  // they would begin other properties
+      // separators would inject properties
+      bytes->find_first_of("\x01\x02") != std::string::npos) {
     return make_error(ErrorCode::kInvalidArgument,
                       "recall handle is invalid: expected 'v1 topic broker time key'");
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a producer gets for a message with a delivery time, and gives back to recall it: the Base64
-// text (for URLs, without padding) of `v1 <topic> <broker> <time> <unique key>`. Pure functions.
+// The handle that a producer receives for a timer message, and presents to recall it: the URL-safe,
+// unpadded Base64 of `v1 <topic> <broker> <time> <unique key>`. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct RecallHandle {
 
 std::string encode_recall_handle(std::string_view topic, std::string_view broker_name,
                                  std::int64_t deliver_ms, std::string_view unique_key);
-// kInvalidArgument says what does not fit.
+// Fails with kInvalidArgument and a reason.
 Result<RecallHandle> decode_recall_handle(std::string_view text);
 
 }  // namespace gantry::protocol

@@ -35,7 +35,7 @@ char* store_host(char* p, const RecordHost& host) {
   return p + ip_bytes + 4;
 }
 
-// An empty view may have no address.
+// An empty view may have a null data pointer.
 char* put(char* p, std::string_view bytes) {
   if (!bytes.empty()) std::memcpy(p, bytes.data(), bytes.size());
   return p + bytes.size();

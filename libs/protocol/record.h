@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored message record: the unit of the CommitLog and the body of pull answers.
-// Layout: docs/internals/formats/commit-log.md (RocketMQ's, versions V1 and V2). Pure: no I/O.
+// The stored message record: the unit of the CommitLog and the body of pull responses. Layout:
+// docs/internals/formats/commit-log.md (RocketMQ's, versions V1 and V2). Pure: no I/O.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ inline constexpr std::size_t kRecordBytesMin = 91;  // V1, IPv4, all variable pa
 inline constexpr std::size_t kTopicBytesMaxV1 = 127;
 inline constexpr std::size_t kPropertiesBytesMax = 32767;
 
-// Byte positions of the parts that do not move.
+// Byte offsets of the fields that have a fixed position.
 inline constexpr std::size_t kQueueOffsetAt = 20;
 inline constexpr std::size_t kPhysicalOffsetAt = 28;
 inline constexpr std::size_t kSysFlagAt = 36;
@@ -36,7 +36,7 @@ inline constexpr std::int32_t kTransactionRollback = 0xC;
 inline constexpr std::int32_t kBornHostV6 = 0x10;
 inline constexpr std::int32_t kStoreHostV6 = 0x20;
 inline constexpr std::int32_t kCompressionTypeMask = 0x700;
-// What a client may set; everything else is the broker's.
+// The bits that a client may set. The broker sets all others.
 inline constexpr std::int32_t kClientMask =
     kCompressed | kMultiTags | kTransactionMask | kCompressionTypeMask;
 }  // namespace sys_flag
@@ -82,24 +82,24 @@ struct RecordView {
   std::int32_t transaction_type() const { return sys_flag & sys_flag::kTransactionMask; }
 };
 
-// Decodes the record at the front of `bytes` (which may hold more). Checks every length against the
-// bytes and the record's own total; checks no checksum. kCorrupt says what does not fit.
+// Decodes the record at the front of `bytes`, which may hold more. Checks every length against
+// `bytes` and the record's total size, but verifies no checksum. Fails with kCorrupt and a reason.
 Result<RecordView> decode_record(std::string_view bytes);
 
-// Whether `bytes` say that they are the whole record at `position`, with IPv4 hosts and no
+// Whether `bytes` claim to be the whole record at `position`, with IPv4 hosts and no
 // preparedTransactionOffset. Much cheaper than decoding, for bytes that need no verification.
 bool is_plain_record(std::string_view bytes, LogPosition position);
 
 enum class ChecksumPolicy : std::uint8_t {
-  kBodyCrc,         // a record of Apache RocketMQ: the body's CRC counts
-  kRecordChecksum,  // a record of Gantry: the checksum property must be there and be last
+  kBodyCrc,         // for Apache RocketMQ's records: verify the body's CRC
+  kRecordChecksum,  // for Gantry's records: the checksum property must come last
 };
 Result<void> verify_checksum(const RecordView& record, ChecksumPolicy policy);
 // Whether `record` ends with the checksum property of its other bytes. It need not be decoded.
 bool has_record_checksum(std::string_view record);
 
-// What a new record is made of. `properties` without the checksum property, ending with 0x02 if not
-// empty.
+// The fields of a new record. `properties` excludes the checksum property, and ends with 0x02
+// unless it is empty.
 struct RecordFields {
   std::int32_t queue_id = 0;
   std::int32_t flag = 0;

@@ -12,7 +12,7 @@
 namespace gantry::protocol {
 namespace {
 
-// The text itself, and a name both as a key and in its value.
+// The text itself, plus each name twice: as a key and inside its value.
 constexpr std::size_t kCopiesOfText = 3;
 
 constexpr std::string_view kHaServerAddr = "haServerAddr";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// REGISTER_BROKER (103): header fields, body in its plain and its compressed form, and the answer.
+// REGISTER_BROKER (103): the header fields, the plain and the compressed body, and the response.
 // Plain values; no thread rules.
 #pragma once
 
@@ -26,8 +26,8 @@ inline constexpr std::size_t kRegisterTopicsMax = 300'000;
 
 inline constexpr std::size_t kAnyRoom = std::numeric_limits<std::size_t>::max();
 
-// A few bytes of JSON can take a hundred times as much when they are decoded. Errors: kBusy if this
-// text, with so many topics outside of JSON, may need more than `room_bytes`.
+// Decoded JSON can take a hundred times the memory of its text. Fails with kBusy if `text`, plus
+// `packed_topics` topics that are not in JSON, may need more than `room_bytes`.
 Result<void> check_capacity_to_decode(std::string_view text, std::size_t packed_topics,
                                       std::size_t room_bytes);
 
@@ -41,7 +41,7 @@ struct RegisterBrokerHeader {
   std::string ha_server_addr;
   std::int64_t broker_id = 0;  // 0 = master
   std::optional<std::int64_t> heartbeat_timeout_ms;
-  // Whether the key was there at all matters to the NameServer, hence optional.
+  // Optional, because the NameServer distinguishes an absent key from false.
   std::optional<bool> enable_acting_master;
   bool compressed = false;
   std::uint32_t body_crc32 = 0;  // 31 bits; 0 = not checked
@@ -85,12 +85,12 @@ inline constexpr std::string_view kReplacesStoreField = "gantryReplacesStore";
 // registrations are ignored, the address that has the route, and their name, separated by blanks.
 inline constexpr std::string_view kRivalsField = "gantryRivals";
 
-// The further fields of code 290006, whose body has only some of the broker's topics. A *round* of
-// parts names each topic once. The defaults describe code 103, which is a whole round.
+// The additional fields of code 290006, whose body has only some of the broker's topics. A *round*
+// of parts names each topic once. The defaults describe code 103, which is a whole round.
 struct RegistrationPart {
   bool begins_round = true;
   bool ends_round = true;
-  bool has_changes = false;  // it belongs to no round, and has topics that were made or changed
+  bool has_changes = false;  // the part is in no round, and has created or changed topics
 
   bool operator==(const RegistrationPart&) const = default;
 
@@ -107,13 +107,13 @@ struct RegisterBrokerBody {
 
   bool operator==(const RegisterBrokerBody&) const = default;
 
-  // With the layout a sender of release ordinal "version" uses when compressed.
+  // If `compressed`, uses the layout of the release with the ordinal `version`.
   Result<std::string> encode(bool compressed, std::int32_t version) const;
   static Result<RegisterBrokerBody> decode(std::string_view body, bool compressed,
                                            std::int32_t version, std::size_t room_bytes = kAnyRoom);
 };
 
-// A ready request; fills in compressed and bodyCrc32.
+// Builds a complete request, and fills in compressed and bodyCrc32.
 Result<Command> make_register_broker_request(RegisterBrokerHeader header,
                                              const RegisterBrokerBody& body, bool compressed);
 

@@ -158,7 +158,7 @@ Result<RegisterBrokerBody> unpack_register_broker(std::string_view packed, std::
   body.filter_server_list =
       GANTRY_TRY(decode_body<std::vector<std::string>>("filterServerList", text));
   if (version >= kVersionWithQueueMapping) GANTRY_TRY(unpack_mappings(in, body.topic_configs));
-  return body;  // sections that later releases may append are none of ours
+  return body;  // ignore any sections that later releases append
 }
 
 }  // namespace gantry::protocol

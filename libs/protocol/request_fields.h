@@ -46,7 +46,7 @@ class FieldReader {
     if (!text.empty()) read(name, text, value);
   }
   void flag(std::string_view name, bool& value) { may(name, value); }
-  // Of the first field that is missing or not what it should be.
+  // The error for the first missing or invalid field.
   const std::optional<Error>& error() const { return error_; }
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the headers of requests to brokers say, by request code. Names as RocketMQ's clients and
-// tools write them. Views into the request.
+// The headers of requests to brokers, by request code. Field names are those of RocketMQ's clients
+// and tools. Strings are views into the request.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ struct CreateTopicHeader {  // 17
   std::string_view attributes;  // +key=value,-key
 
   static void fields(auto& f, auto& t) {
-    f.may("topic", t.topic);  // what is wrong with its name has an answer of its own
+    f.may("topic", t.topic);  // an invalid name gets its own response
     f.may("defaultTopic", t.default_topic);
     f.must("readQueueNums", t.read_queue_nums);
     f.must("writeQueueNums", t.write_queue_nums);
@@ -145,7 +145,7 @@ struct UpdateOffsetHeader {  // 15
 
 struct ResetOffsetHeader {  // 222
   std::string_view topic, group;
-  std::int32_t queue_id = -1;  // -1: all
+  std::int32_t queue_id = -1;  // -1 for all queues
   std::int64_t timestamp_ms = -1;
   std::optional<std::int64_t> offset;
   bool force = false;
@@ -206,7 +206,7 @@ struct UnregisterClientHeader {  // 35
 struct ConsumeStatsHeader {  // 208
   std::string_view group;
   std::string_view topic;
-  std::string_view topics;    // several, with ';' between them
+  std::string_view topics;    // separated by ';'
   bool with_lag = false;      // Gantry only
   bool with_readers = false;  // Gantry only
 
@@ -252,7 +252,7 @@ struct GroupTopicHeader {  // 303, 345
 
 struct ForbiddenHeader {  // 353
   std::string_view group, topic;
-  std::optional<bool> readable;  // nullopt: it only asks
+  std::optional<bool> readable;  // nullopt only queries the setting
 
   static void fields(auto& f, auto& t) {
     f.must("group", t.group);
@@ -261,10 +261,10 @@ struct ForbiddenHeader {  // 353
   }
 };
 
-// Questions that one client answers.
+// Requests that the broker forwards to a client.
 struct ConsumerStatusHeader {  // 223
   std::string_view topic, group;
-  std::string_view client_id;  // empty: all clients of the group
+  std::string_view client_id;  // if empty, all clients of the group
 
   static void fields(auto& f, auto& t) {
     f.may("topic", t.topic);
@@ -296,7 +296,7 @@ struct PullHeader {  // 11, 361
   std::string_view subscription;
   std::int64_t sub_version = 0;
   std::string_view expression_type;
-  std::int32_t bytes_max = 0;  // 0: no limit of the client's
+  std::int32_t bytes_max = 0;  // 0 if the client sets no limit
   std::string_view broker_name;
 
   static void fields(auto& f, auto& t) {
@@ -315,7 +315,7 @@ struct PullHeader {  // 11, 361
 };
 
 struct NotificationHeader {  // 200054
-  GroupQueueHeader of;       // queueId -1: any
+  GroupQueueHeader of;       // queueId -1 means any queue
   std::int64_t poll_ms = 0;
   std::int64_t born_ms = 0;
   std::string_view expression_type, expression;
@@ -355,7 +355,7 @@ struct AckHeader {  // 200051
   GroupQueueHeader of;
   std::string_view receipt;
   std::int64_t offset = 0;
-  std::string_view lite;  // the queue is that of a lite topic
+  std::string_view lite;  // set for the queue of a lite topic
 
   static void fields(auto& f, auto& t) {
     GroupQueueHeader::fields(f, t.of);
@@ -467,7 +467,7 @@ struct EndTransactionHeader {  // 37
   std::string_view producer_group;
   std::int64_t half_offset = 0;    // in the queue of half messages
   std::int64_t half_position = 0;  // in the log
-  std::int32_t how = 0;            // of sys_flag
+  std::int32_t how = 0;            // the outcome, as transaction bits of sys_flag
   std::string_view message_id;
   bool from_check = false;
 
@@ -483,7 +483,7 @@ struct EndTransactionHeader {  // 37
 
 struct ResumeTransactionHeader {  // 323
   std::string_view topic;
-  std::string_view message_id;  // its offset id
+  std::string_view message_id;  // the offset message id
 
   static void fields(auto& f, auto& t) {
     f.may("topic", t.topic);
@@ -505,7 +505,7 @@ struct QueryMessageHeader {  // 12
   std::string_view topic, key;
   std::int32_t count_max = 0;
   std::int64_t begin_ms = 0, end_ms = 0;
-  bool unique_key = false;                // wins over index_type
+  bool unique_key = false;                // takes precedence over index_type
   std::string_view index_type, last_key;  // see protocol/query_page.h
 
   static void fields(auto& f, auto& t) {

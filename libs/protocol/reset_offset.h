@@ -25,8 +25,8 @@ struct ResetOffsetBody {
 };
 
 struct GetConsumerStatusBody {
-  MessageQueueMap<std::int64_t> message_queue_table;  // what one client answers to 221
-  // client id -> queue -> offset; what the broker answers to 223
+  MessageQueueMap<std::int64_t> message_queue_table;  // a client's response to 221
+  // client id -> queue -> offset; the broker's response to 223
   std::map<std::string, MessageQueueMap<std::int64_t>, std::less<>> consumer_table;
 
   bool operator==(const GetConsumerStatusBody&) const = default;

@@ -42,7 +42,7 @@ class Reader {
   std::size_t at_ = 0;
 };
 
-// A length field must leave the bytes it counts.
+// Whether a length field's value is within the remaining bytes.
 bool fits(std::int64_t size, std::size_t left) {
   return size >= 0 && static_cast<std::uint64_t>(size) <= left;
 }

@@ -10,8 +10,8 @@
 
 namespace gantry::protocol {
 
-// Decodes `header` into the header fields of `out`, which the caller has reset. Errors: kCorrupt;
-// byte numbers count from the beginning of `header` plus `offset`.
+// Decodes `header` into the header fields of `out`, which the caller has reset. Fails with
+// kCorrupt, which reports the position in `header` plus `offset`.
 Result<void> decode_rocketmq_header(std::string_view header, std::size_t offset, CommandView& out);
 
 }  // namespace gantry::protocol

@@ -12,7 +12,7 @@ namespace gantry::protocol {
 namespace {
 
 constexpr std::size_t kLengthFields = 8;  // the length field, and serialize type with header length
-constexpr std::size_t kTailMax = 320;     // behind the message ids, without key and handle
+constexpr std::size_t kTailMax = 320;     // after the message ids, without key and handle
 constexpr std::string_view kMessageIds = "\"msgId\":\"";
 
 char* put_part(char* p, std::string_view text) {

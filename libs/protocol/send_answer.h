@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The frame that answers a send: what ResponseWriter would write for it, byte for byte, but put
-// together in one go, because a broker writes one for every message. Plain value; any thread.
+// The response frame of a send. It equals ResponseWriter's output byte for byte, but is built in
+// one step, because a broker writes one for every message. Plain value; any thread.
 #pragma once
 
 #include <cstdint>

@@ -19,20 +19,20 @@ struct RejoinConsent {
 struct SiteStatus {
   SiteMember member{};
   std::string encoded_membership{};  // empty if the member knows none
-  std::string team{};                // the same, of the standby members that could take over
+  std::string team{};                // the encoded standby members that could take over
   std::string raft_address{};
   std::int64_t file_bytes = 0;
   std::int64_t supported_level = 0;
   std::int64_t access_checks = 0;  // one bit for each check that clients must pass
-  std::int64_t permission = 0;     // that its routes have at most
-  std::int64_t term = 0;           // a standby counts its site's changes of front instead
+  std::int64_t permission = 0;     // the highest permission that its routes can have
+  std::int64_t term = 0;           // at a standby, counts its site's changes of front
   std::int64_t last_term = 0;      // of its log
   std::int64_t durable = 0;
   bool is_leading = false, is_passive = false, has_tier_place = false;
   RejoinConsent rejoin{};
   // The settings that delete, strand or expose messages. A higher value does less of that.
   std::map<std::string, std::int64_t, std::less<>> settings{};
-  std::int64_t disk_room = 100;  // the percentage that can fill before messages are at risk
+  std::int64_t disk_room = 100;  // the usage in percent above which messages are at risk
   bool is_checking_bucket = false;
 
   std::string to_json() const;
@@ -45,7 +45,7 @@ struct OpenFeedHeader {
   std::int64_t begin = 0, end = 0;
   std::string epochs{};
   std::string term_starts{};  // ";position:store time;" of the latest terms' first records
-  std::string terms{};        // of its lineage; earlier releases send only the two above
+  std::string terms{};        // the lineage's terms; earlier releases send only the two above
   std::int64_t applied = 0;   // the end of its state, which can be ahead of the log
   bool wants_snapshot = false;
 
@@ -65,7 +65,7 @@ struct OpenedFeed {
   std::int64_t common = 0;  // the logs are equal below this position
   std::int64_t begin = 0;   // of the source's log
   std::int64_t kept = 0;    // with a snapshot, the follower keeps [begin, kept)
-  std::string epochs{};     // that start before `begin`
+  std::string epochs{};     // the epochs that start before `begin`
   std::int64_t level = 0;
   std::int64_t snapshot_bytes = 0, snapshot_checksum = 0;  // a feed has a snapshot or records
 

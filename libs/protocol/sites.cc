@@ -15,7 +15,7 @@ constexpr auto kSiteStateNames = std::to_array<std::string_view>(
     {"", "primary", "drill", "joining", "empty", "copying", "following", "disconnected",
      "switching", "outdated", "fenced", "rejoining"});
 
-// Unlike other enums, it takes an unknown name for kUnknown.
+// Unlike other enums, this one reads an unknown name as kUnknown.
 template <class F, class State>
 void describe_state(F& f, std::string_view key, State& state) {
   std::string name(state_name(state));

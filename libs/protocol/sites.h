@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Codes 290021, 290022, 290026 and 290027: what NameServers and tools know of a primary site and
-// its standby (docs/internals/protocol/sites.md).
+// Codes 290021, 290022, 290026 and 290027: the state of a primary site and its standby, for
+// NameServers and tools (docs/internals/protocol/sites.md).
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 namespace gantry::protocol {
 
 enum class SiteState : std::uint8_t {
-  kUnknown,  // the member is unreachable, or a later release has named the state
+  kUnknown,  // the member is unreachable, or reports a state of a later release
   // In these three, the member takes part in Raft.
   kPrimary,
   kDrill,
@@ -25,11 +25,11 @@ enum class SiteState : std::uint8_t {
   kFollowing,
   kDisconnected,
   kSwitching,
-  kOutdated,  // it stores what it cannot apply
+  kOutdated,  // it stores records that it cannot apply
   kFenced,    // it needs `gantry standby rejoin`
   kRejoining,
 };
-// The name in JSON and in texts. That of kUnknown is empty.
+// The name in JSON and in messages. Empty for kUnknown.
 std::string_view state_name(SiteState state);
 
 // A way in which a standby falls short of its primary.
@@ -51,11 +51,11 @@ struct SiteMember {
   std::string address{}, external_address{};
   SiteState state = SiteState::kUnknown;
   bool is_for_drill = false;  // its site can never become the primary
-  // The front speaks for its set at this site. At a primary, it is the leader.
+  // The front is the member that represents its set at this site. At a primary, it is the leader.
   bool is_front = false;
   std::string primary_site{};  // empty if unknown
   std::int64_t era = 0;        // rises with each switch and promotion
-  std::int64_t era_ms = 0;     // when the last of them began
+  std::int64_t era_ms = 0;     // when the current era began
   std::int64_t end = 0;        // of the committed log
   // The standby's lag. A primary repeats what its standby has reported. -1 means unknown.
   std::int64_t lag_bytes = -1, lag_ms = -1;
@@ -99,7 +99,7 @@ struct ChangeSiteHeader {
   bool only_checks = false;
   // A promotion needs it. A rejoin needs it if some of the surplus cannot be saved.
   bool accepts_loss = false;
-  bool gives_up_missing = false;  // go on without the standby members that do not respond
+  bool gives_up_missing = false;  // proceed without unreachable standby members
 
   static void fields(auto& f, auto& t) {
     f.must("action", t.action);

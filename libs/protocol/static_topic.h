@@ -28,7 +28,7 @@ struct TopicQueueMappingDetail {
   std::map<std::int32_t, std::vector<LogicQueueMappingItem>> hosted_queues;
 
   static TopicQueueMappingDetail of(const TopicQueueMappingInfo& fixed);
-  // kUnsupported: a queue has been remapped. kInvalidArgument: the parts contradict each other.
+  // Fails with kUnsupported if a queue was remapped, or kInvalidArgument if the parts conflict.
   Result<TopicQueueMappingInfo> fixed_mapping() const;
   std::string to_json() const;
   static Result<TopicQueueMappingDetail> from_json(std::string_view body);

@@ -36,12 +36,12 @@ struct SubscriptionData {
   static Result<SubscriptionData> from_json(std::string_view body);
 };
 
-// The hashes of tags that are separated by "||", ascending. Much cheaper than a subscription.
+// Returns the sorted hashes of tags separated by "||". Much cheaper than building a subscription.
 std::vector<std::int32_t> tag_codes(std::string_view text);
 
-// From the text of a pull, 46 or POP request. Type "" or TAG: "" or "*" is everything, otherwise
-// tags separated by "||". Other types keep the text, which must not be empty. sub_version stays 0.
-// Errors: kInvalidArgument (answer SUBSCRIPTION_PARSE_FAILED).
+// Parses the expression of a pull, 46 or POP request. For type "" or TAG, "" and "*" match all, and
+// other texts are tags separated by "||". Other types keep the text, which must not be empty.
+// sub_version stays 0. Fails with kInvalidArgument (respond with SUBSCRIPTION_PARSE_FAILED).
 Result<SubscriptionData> build_subscription(std::string_view topic, std::string_view text,
                                             std::string_view expression_type);
 

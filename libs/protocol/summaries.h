@@ -39,7 +39,7 @@ struct SummariesHeader {
 
 struct TopicSummary {
   std::vector<std::int64_t> min_offsets, max_offsets;  // by queue id
-  // Both only `with_order`; earlier releases leave them out.
+  // These two are set only for `with_order`. Earlier releases omit them.
   std::optional<bool> is_static{};
   std::optional<std::string> ordered_by{};  // a group that consumes the topic in order, or empty
 };
@@ -47,12 +47,12 @@ struct TopicSummary {
 struct GroupSummary {
   std::int64_t lag = 0;           // earlier releases include deleted messages
   std::int64_t retained_lag = 0;  // without messages that have been deleted
-  std::int64_t missed = 0;        // deleted after the group had begun with their queue
-  std::int64_t oldest_ms = 0;     // store time of the oldest unconsumed message; 0: none
+  std::int64_t missed = 0;        // deleted unconsumed after the group began their queue
+  std::int64_t oldest_ms = 0;     // store time of the oldest unconsumed message, or 0
   double consume_tps = 0;
   bool online = false;
-  // Only `with_ages`: its members' subscriptions differ, or messages wait for a retry. Neither has
-  // to show in the lag.
+  // Only for `with_ages`: whether the members' subscriptions differ, or messages wait for a retry.
+  // Neither necessarily shows in the lag.
   std::optional<bool> has_symptoms{};
 };
 
@@ -80,7 +80,7 @@ struct Summaries {
   std::map<std::string, TopicSummary, std::less<>> topics;
   std::map<std::string, GroupSummary, std::less<>> groups;
   // Only for_scaling. `loads` follows the order of the requested groups, and may end early. A
-  // member that does not lead refuses the request.
+  // member that is not the leader rejects the request.
   std::optional<std::int64_t> term{};
   std::optional<std::vector<GroupLoad>> loads{};
 

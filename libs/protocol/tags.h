@@ -7,7 +7,7 @@
 
 namespace gantry::protocol {
 
-// Continues `seed` (0 to begin). Bytes that are not UTF-8 count as U+FFFD each.
+// Continues hashing from `seed` (initially 0). Each byte that is not UTF-8 counts as U+FFFD.
 std::int32_t java_hash(std::string_view utf8, std::int32_t seed = 0);
 
 // The tagsCode of a queue entry: hash of the tag, sign-extended; 0 without a tag.

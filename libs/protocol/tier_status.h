@@ -13,7 +13,7 @@ namespace gantry::protocol {
 
 struct TierStatusHeader {
   static constexpr std::size_t kSegmentsMax = 2000;  // in one response
-  std::int64_t segments_from = -1;  // list those that end behind this position; -1: list nothing
+  std::int64_t segments_from = -1;  // list segments that end after it; -1 lists none
 
   static void fields(auto& f, auto& t) { f.may("segmentsFrom", t.segments_from); }
 };
@@ -40,22 +40,22 @@ struct StrandedPoint {
 struct TierStatus {
   bool enabled = false;
   std::string place, lineage;
-  std::string error;         // of the last upload, deletion or read; empty: they succeeded
+  std::string error;         // of the last upload, deletion or read; empty on success
   std::string damage;        // unrepaired corruption on this member's disk; also without tiering
-  std::int64_t repairs = 0;  // of such corruption, since the member started
+  std::int64_t repairs = 0;  // repairs of such corruption since the member started
   std::int64_t offloaded_end = 0, local_bytes = 0;
   std::int64_t pending_bytes = 0;  // in complete log files that are not offloaded
   std::int64_t segment_count = 0, stored_bytes = 0, garbage_count = 0;
-  std::int64_t oldest_ms = 0;          // store time; 0: there is no segment
-  std::int64_t recovery_point_ms = 0;  // when the newest one was last up to date; 0: there is none
-  // The time since then, or since this leader began to wait for the first one. -1: none is wanted.
+  std::int64_t oldest_ms = 0;          // store time; 0 if there is no segment
+  std::int64_t recovery_point_ms = 0;  // when the newest point was last up to date, or 0
+  // The time since then, or since this leader began to wait for the first point. -1 if disabled.
   std::int64_t recovery_age_ms = -1;
   bool recovery_overdue = false;
   std::int64_t staged_count = 0;  // restored segments that are not in the bucket yet
   std::string ownership;          // why inherited objects are not deleted; empty for an owner
   std::vector<StrandedPoint> stranded_points;
   std::vector<ListedSegment> segments;
-  std::vector<std::string> unused_uploads;  // open ones and garbage
+  std::vector<std::string> unused_uploads;  // open uploads and garbage
 
   std::string to_json() const;
   static Result<TierStatus> from_json(std::string_view body);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker says of messages with a delivery time of their own (timers): the bodies of
+// A broker's reports on timers (messages with their own delivery time): the bodies of
 // GET_TIMER_CHECK_POINT (60), which RocketMQ also keeps in config/timercheck, and of
 // GET_TIMER_METRICS (61).
 #pragma once
@@ -14,12 +14,12 @@
 
 namespace gantry::protocol {
 
-// Seven big-endian numbers of 8 bytes; those of the version are missing in older files.
+// Seven big-endian 8-byte numbers. Older files lack those of `version`.
 struct TimerCheckpoint {
-  std::int64_t next_ms = 0;               // what is due earlier has been delivered
+  std::int64_t next_ms = 0;               // timers due before it have been delivered
   std::int64_t log_position = 0;          // in RocketMQ's own log of timers
-  std::int64_t queue_offset = 0;          // in rmq_sys_wheel_timer: timers before are taken in
-  std::int64_t masters_queue_offset = 0;  // the same of the master
+  std::int64_t queue_offset = 0;          // in rmq_sys_wheel_timer: the next timer to schedule
+  std::int64_t masters_queue_offset = 0;  // the master's queue_offset
   DataVersion version;
 
   bool operator==(const TimerCheckpoint&) const = default;
@@ -30,7 +30,7 @@ struct TimerCheckpoint {
 
 struct TimerMetrics {
   struct Topic {
-    std::int64_t count = 0;         // messages that wait for their time
+    std::int64_t count = 0;         // messages that are not due yet
     std::int64_t timestamp_ms = 0;  // of the last change
     bool operator==(const Topic&) const = default;
   };

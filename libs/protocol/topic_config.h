@@ -42,11 +42,11 @@ struct TopicConfig {
   std::int32_t topic_sys_flag = 0;
   bool order = false;
   std::map<std::string, std::string, std::less<>> attributes;  // keys without the leading '+'
-  SharedQueueMapping mapping{};  // of a static topic; no part of the JSON form
+  SharedQueueMapping mapping{};  // of a static topic; not part of the JSON form
 
   bool operator==(const TopicConfig&) const = default;
 
-  // Which kind of messages it is for: "FIFO", "LITE", ...; empty: nobody has said.
+  // The topic's message type, such as "FIFO" or "LITE". Empty if it is not set.
   std::string_view message_type() const {
     const auto type = attributes.find("message.type");
     return type == attributes.end() ? std::string_view() : type->second;

@@ -14,7 +14,7 @@ namespace gantry::protocol {
 struct TopicOffset {
   std::int64_t min_offset = 0;
   std::int64_t max_offset = 0;
-  std::int64_t last_update_timestamp_ms = 0;  // store time of the last message; 0 = none
+  std::int64_t last_update_timestamp_ms = 0;  // store time of the last message, or 0
 
   bool operator==(const TopicOffset&) const = default;
 };

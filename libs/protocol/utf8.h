@@ -6,8 +6,7 @@
 
 namespace gantry::protocol {
 
-// Bytes of the well-formed sequence at `p`, which must be below `end`; 0 when it is not
-// well-formed.
+// Returns the size of the sequence at `p`, or 0 if it is malformed. `p` must be below `end`.
 inline std::size_t utf8_sequence_size(const char* p, const char* end) {
   const auto at = [p](std::size_t i) { return static_cast<unsigned char>(p[i]); };
   const auto in = [](unsigned char c, unsigned char low, unsigned char high) {

@@ -11,7 +11,7 @@
 namespace gantry::protocol {
 
 Result<std::string> zlib_deflate(std::string_view bytes);
-// Errors: kCorrupt, also when more than `bytes_max` would come out.
+// Fails with kCorrupt, also if the output would exceed `bytes_max`.
 Result<std::string> zlib_inflate(std::string_view stream, std::size_t bytes_max);
 
 }  // namespace gantry::protocol
