@@ -24,14 +24,14 @@ constexpr std::string_view kBackupSuffix = ".bak";
 
 using Parse = Result<void> (*)(std::string_view text, ImportedState& out);
 
-// True: parsed into `out`. False: there is no such file, or it is empty, which is the same.
+// Returns true if the file was parsed into `out`, and false if it is missing or empty.
 Result<bool> parse_file(io::FileSystem& fs, const std::string& path, Parse parse,
                         ImportedState& out) {
   auto text = io::read_file(fs, path);
   if (!text && text.error().code == ErrorCode::kNotFound) return false;
   if (!text) return std::unexpected(std::move(text).error());
   if (text->empty()) return false;
-  ImportedState parsed = out;  // a damaged file leaves nothing behind
+  ImportedState parsed = out;  // so that a corrupt file leaves `out` unchanged
   if (auto result = parse(*text, parsed); !result) {
     return make_error(ErrorCode::kCorrupt, fmt::format("{}: {}", path, result.error().message));
   }
@@ -80,8 +80,7 @@ std::string in(const std::string& directory, std::string_view file) {
   return directory + "/" + std::string(file);
 }
 
-// Apache RocketMQ has two files for offsets, and enableLmq says which of them counts. If there are
-// both, that is the newer one.
+// Apache RocketMQ has two offset files, and enableLmq selects one. If both exist, use the newer.
 Result<void> read_offsets(io::FileSystem& fs, const std::string& directory, ApacheConfig& out) {
   const std::string plain = in(directory, kOffsetsFile);
   const std::string lmq = in(directory, kLmqOffsetsFile);
@@ -150,7 +149,7 @@ Result<void> write_apache_config(io::FileSystem& fs, const ApacheConfigFiles& fi
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kTopicsFile), files.topics));
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kGroupsFile), files.subscription_group));
   GANTRY_TRY(write_with_backup(fs, in(config_directory, kOffsetsFile), files.consumer_offset));
-  // Whichever of them Apache RocketMQ reads.
+  // Apache RocketMQ may read either offset file, so update both.
   const std::string lmq = in(config_directory, kLmqOffsetsFile);
   const auto has_lmq = GANTRY_TRY(fs.exists(lmq));
   if (has_lmq) GANTRY_TRY(write_with_backup(fs, lmq, files.consumer_offset));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The configuration files of an Apache RocketMQ store, config/*.json: read once when such a store
-// is opened, written at every clean stop so that Apache RocketMQ can open ours.
-// consumerFilter.json, consumerOrderInfo.json and whatever else lies there are left alone.
+// The configuration files of an Apache RocketMQ store, config/*.json. They are read once when such
+// a store is opened, and written at every clean stop so that Apache RocketMQ can open Gantry's
+// store. consumerFilter.json, consumerOrderInfo.json and all other files are left alone.
 //
 // Blocking file I/O: call on a background thread, or before the shards run. The *_json functions
 // are pure but read a StateMachine, so they run on the log shard.
@@ -20,28 +20,27 @@ namespace gantry::state {
 
 struct ApacheConfig {
   ImportedState state;
-  // One line for each file that was missing or damaged and what was used instead.
+  // One line for each missing or corrupt file, which says what was used instead.
   std::vector<std::string> notes;
 };
 
 // Reads topics.json, subscriptionGroup.json, consumerOffset.json (or lmqConsumerOffset.json, where
-// brokers with enableLmq=true keep the offsets of all groups), delayOffset.json and
-// messageRequestMode.json from `config_directory`, each falling back to its .bak as Apache does. A
-// file that is missing together with its .bak counts as empty (noted; the last one is there only if
-// somebody has set a mode). Errors: kCorrupt naming the file when a file and its .bak
-// are both unusable, kIo. Static topics come from topicQueueMapping.json; a remapped one is
-// kUnsupported.
+// brokers with enableLmq=true keep all offsets), delayOffset.json and messageRequestMode.json. Like
+// Apache RocketMQ, falls back to each file's .bak. If both are missing, the file counts as empty
+// and gets a note (except the last one, which exists only once a mode is set). Fails with kIo, or
+// with kCorrupt and the file's name if a file and its .bak are both unusable. Static topics come
+// from topicQueueMapping.json; a remapped one fails with kUnsupported.
 Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& config_directory);
 
-// Parsers of one file each; they add to `out`.
+// Each parses one file and adds its contents to `out`.
 Result<void> parse_topics_json(std::string_view text, ImportedState& out);
 Result<void> parse_subscription_group_json(std::string_view text, ImportedState& out);
 Result<void> parse_consumer_offset_json(std::string_view text, ImportedState& out);
 Result<void> parse_delay_offset_json(std::string_view text, ImportedState& out);
 Result<void> parse_message_request_mode_json(std::string_view text, ImportedState& out);
 
-// The files' contents in the form Apache RocketMQ writes, without its line breaks. The third is
-// also the answer of code 43, the fourth of code 45.
+// Return the files' contents as Apache RocketMQ writes them, without its line breaks. The third is
+// also the response to code 43, and the fourth to code 45.
 std::string topics_json(const StateMachine& machine);
 std::string subscription_group_json(const StateMachine& machine);
 std::string consumer_offset_json(const StateMachine& machine);
@@ -52,10 +51,10 @@ struct ApacheConfigFiles {
   std::string subscription_group;
   std::string consumer_offset;
   std::string delay_offset;
-  std::string message_request_mode;   // code 402's answer as well
-  std::string topic_queue_mapping{};  // empty: there is no static topic
+  std::string message_request_mode;   // also the response to code 402
+  std::string topic_queue_mapping{};  // empty if there is no static topic
 };
-// All of them at once, to be written by another thread.
+// Renders all files at once, so that another thread can write them.
 ApacheConfigFiles render_apache_config(const StateMachine& machine);
 
 // Writes these files, each atomically, the previous version kept as .bak. Creates the directory.

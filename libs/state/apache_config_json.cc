@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The text of Apache's configuration files, both ways.
+// Parses and renders Apache RocketMQ's configuration files.
 #include <fmt/core.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/state: a Command whose parts need no allocation while it is small. It is for the
-// commands that consumers cause all the time.
+// Private to libs/state: a Command that needs no allocation while it is small. It is used for the
+// frequent commands that consumers cause.
 #pragma once
 
 #include <google/protobuf/arena.h>

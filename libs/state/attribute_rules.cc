@@ -24,8 +24,8 @@ std::unexpected<Error> refuse(std::string remark) {
   return make_error(ErrorCode::kInvalidArgument, std::move(remark));
 }
 
-// Values of an attribute: a set of names, or a range of whole numbers when `names` is empty. Any
-// text when there is no range either.
+// The valid values of an attribute: a set of names, or a range of integers if `names` is empty.
+// Without either, any text is valid.
 struct AttributeRule {
   std::string_view key;
   bool changeable = false;
@@ -35,7 +35,7 @@ struct AttributeRule {
 };
 using Rules = std::span<const AttributeRule>;
 
-// The names stand in the order in which RocketMQ lists them in its remark.
+// The names are in the order in which RocketMQ lists them in its remark.
 constexpr std::int64_t kAny = std::numeric_limits<std::int64_t>::max();
 constexpr std::array<AttributeRule, 9> kTopicRules = {{
     {"queue.type", false, {"SimpleCQ", "BatchCQ"}},
@@ -61,8 +61,8 @@ constexpr std::array<AttributeRule, 8> kGroupRules = {{
     {"lite.sub.wildcard", true},
 }};
 
-// Values of RocketMQ that would be kept and change nothing. BatchCQ is none of them: it only says
-// that RocketMQ stores a batch as one record, and consumers see the same messages.
+// Values that RocketMQ accepts but that would have no effect in Gantry. BatchCQ is not listed: it
+// only makes RocketMQ store a batch as one record, and consumers see the same messages.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 1> kNotHonoured = {{
     {"cleanup.policy", "COMPACTION"},
 }};
@@ -213,7 +213,7 @@ Result<Attributes> alter_topic_attributes(const Attributes* current, std::string
   return alter(kTopicRules, current, text);
 }
 
-// Consoles send back what they have read, where the names have no mark.
+// Consoles send back the attributes that they have read, whose names have no '+' or '-'.
 Result<Attributes> alter_group_attributes(const Attributes* current, const Attributes& changes) {
   Attributes marked;
   for (const auto& [key, value] : changes) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// By how much store time was moved, and where in the log: without it, the difference of two store
-// times would be taken for time that has passed. Changed only by StateMachine; a leader keeps a
-// copy with the steps that it has just made.
+// Records each step of store time, with its size and log position. Without it, the difference of
+// two store times would be mistaken for elapsed time. Changed only by StateMachine; a leader keeps
+// a copy that includes the steps that it has just made.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,9 @@
 namespace gantry::state {
 
 struct ClockStep {
-  LogPosition before;         // records below it have a store time of before the step
-  std::int64_t by_ms = 0;     // > 0: store time went on later than it was
-  std::int64_t ahead_ms = 0;  // store time is this much ahead of most members' clocks from now on
+  LogPosition before;         // records below it were stored before the step
+  std::int64_t by_ms = 0;     // positive if store time jumped forward
+  std::int64_t ahead_ms = 0;  // store time's lead over most members' clocks after the step
 
   bool operator==(const ClockStep&) const = default;
 };
@@ -23,14 +23,14 @@ class ClockSteps {
  public:
   static constexpr std::size_t kMax = 256;
 
-  // What store time has gained by steps since the record at `stored` was written.
+  // Returns the sum of the steps since the record at `stored` was written.
   std::int64_t since(LogPosition stored) const;
   const std::vector<ClockStep>& all() const { return steps_; }  // by position
-  // Of the newest step: who has not heard store time go on, finds it by the members' clocks.
+  // From the newest step. A member that has lost track of store time derives it from the clocks.
   std::int64_t ahead_ms() const { return ahead_ms_; }
   void set_ahead_ms(std::int64_t ahead_ms) { ahead_ms_ = ahead_ms; }
 
-  // Of more than kMax the two oldest become one, by which older records seem younger, never older.
+  // Beyond kMax steps, merges the two oldest. Old records may then seem younger, but never older.
   void add(ClockStep step);
   void remove_before(LogPosition position);
 

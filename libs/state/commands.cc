@@ -77,7 +77,7 @@ class ImportPacker {
     bytes_ = part.ByteSizeLong();
   }
 
-  // The part to add an item of `item_bytes` to.
+  // Returns the part that should take an item of `item_bytes`.
   proto::ImportState& part_for(std::size_t item_bytes) {
     constexpr std::size_t kItemOverhead = 8;    // tag and length
     constexpr std::size_t kPartOverhead = 256;  // command header, part numbers

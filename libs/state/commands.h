@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builders of state commands: the body of a record in the command topic, which every member applies
-// in log order (StateMachine). A command carries everything the leader decided, its clock included,
-// so that applying it needs neither clock nor randomness. Format:
+// Builds state commands. A command is the body of a record in the command topic, which every member
+// applies in log order (StateMachine). It carries everything the leader decided, including its
+// time, so that applying it needs neither clock nor randomness. Format:
 // docs/internals/formats/command.md.
 //
 // Pure functions, usable on every thread. Normally called through Proposals and OffsetManager,
@@ -38,64 +38,64 @@ namespace gantry::state {
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
 inline constexpr std::int32_t kSupportedFeatureLevel = 19;
-// From here on members compare their state (compare_state_command).
+// From this level on, members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
-// From here on the subscriptions of consumer groups are replicated (put_subscriptions_command).
+// Consumer groups' subscriptions are replicated (put_subscriptions_command).
 inline constexpr std::int32_t kSubscriptionsLevel = 3;
-// From here on half messages are taken, and members know which transactions are open.
+// Half messages are accepted, and members track open transactions.
 inline constexpr std::int32_t kTransactionsLevel = 4;
-// From here on it is replicated where in the log each topic begins (TopicTable::begin).
+// Each topic's first log position is replicated (TopicTable::begin).
 inline constexpr std::int32_t kTopicBeginsLevel = 5;
-// From here on members know by how much store time was moved (step_clock_command).
+// Steps of store time are replicated (step_clock_command).
 inline constexpr std::int32_t kClockStepsLevel = 5;
-// From here on messages with a delivery time of their own are taken (TimerTable).
+// Messages with their own delivery time are accepted (TimerTable).
 inline constexpr std::int32_t kTimersLevel = 6;
-// From here on consumers take messages by POP (PopTable).
+// Consumers can use POP (PopTable).
 inline constexpr std::int32_t kPopLevel = 7;
-// From here on topics of the type LITE have lite topics (LiteTable).
+// Topics of the type LITE have lite topics (LiteTable).
 inline constexpr std::int32_t kLiteLevel = 8;
-// From here on there are users (UserTable).
+// Users are replicated (UserTable).
 inline constexpr std::int32_t kUsersLevel = 9;
-// The ends of queues whose messages are all gone.
+// The end offsets of queues whose messages are all deleted are replicated.
 inline constexpr std::int32_t kQueueEndsLevel = 9;
-// An import says which records of timers have been written again.
+// An import lists the timer records that later records have replaced.
 inline constexpr std::int32_t kReplacedTimersLevel = 9;
-// From here on a timer is postponed if the wall clock has not reached its time of day.
+// A timer is postponed if the wall clock has not reached its time of day.
 inline constexpr std::int32_t kPostponedTimersLevel = 10;
-// From here on it is replicated where new consumer groups start (GroupSubscriptions::starts).
+// The start positions of new consumer groups are replicated (GroupSubscriptions::starts).
 inline constexpr std::int32_t kGroupStartsLevel = 11;
-// From here on messages are added to light message queues (LiteTable::kLightQueues).
+// Messages are added to light message queues (LiteTable::kLightQueues).
 inline constexpr std::int32_t kLightQueuesLevel = 12;
-// From here on a topic may have a queue mapping.
+// A topic may have a queue mapping.
 inline constexpr std::int32_t kStaticTopicsLevel = 12;
-// From here on all members read gRPC receipt handles that have an expiry time.
+// All members can read gRPC receipt handles that have an expiry time.
 inline constexpr std::int32_t kExpiringReceiptsLevel = 12;
-// From here on topics have a start (TopicStart), and there is tiered storage (TierTable).
+// Topics have a start (TopicStart), and tiered storage is available (TierTable).
 inline constexpr std::int32_t kTieringLevel = 13;
-// From here on every member has a deduplication window.
+// Every member has a deduplication window.
 inline constexpr std::int32_t kDedupLevel = 14;
-// From here on there are quotas (QuotaTable).
+// Quotas are replicated (QuotaTable).
 inline constexpr std::int32_t kQuotasLevel = 14;
-// From here on forks are recorded (ForkTable).
+// Forks are recorded (ForkTable).
 inline constexpr std::int32_t kForksLevel = 15;
-// From here on light message queues do not reuse offsets, and have POP retry topics.
+// Light message queues do not reuse offsets, and have POP retry topics.
 inline constexpr std::int32_t kLightRetentionLevel = 15;
-// From here on the settings that delete data from the bucket are replicated (TierSettings).
+// The settings that delete data from the bucket are replicated (TierSettings).
 inline constexpr std::int32_t kTierSettingsLevel = 16;
-// From here on every pending record can be written again at the end of the log.
+// Every pending record can be relocated to the end of the log.
 inline constexpr std::int32_t kRelocationLevel = 16;
-// From here on a light message queue is removed when its messages have expired in their topics.
+// A light message queue is removed when its messages have expired in their topics.
 inline constexpr std::int32_t kLightSourcesLevel = 16;
-// From here on light message queues and their groups can have a request mode.
+// Light message queues and their groups can have a request mode.
 inline constexpr std::int32_t kLightModesLevel = 16;
-// From here on every member reports its deliveries for the message history.
+// Every member reports its deliveries for the message history.
 inline constexpr std::int32_t kMessageHistoryLevel = 17;
 // Memberships have eras, and can hand the set over to another site.
 inline constexpr std::int32_t kSitesLevel = 18;
 // The state remembers terms beyond a trim, and a primary site's retention.
 inline constexpr std::int32_t kLineageLevel = 19;
 
-// What the leader's clock and term were when it decided: they become the data version's.
+// The leader's time and term when it built the command. They go into the data version.
 struct CommandStamp {
   std::int64_t timestamp_ms = 0;
   Term term;
@@ -108,7 +108,7 @@ struct EncodedCommand {
   std::int32_t feature_level = kBaseFeatureLevel;
 };
 
-// The digest of the tables right behind a compare_state record that ends at `position`.
+// The digest of the tables just after a compare_state record that ends at `position`.
 struct StateDigest {
   LogPosition position;
   std::uint64_t digest = 0;
@@ -140,7 +140,7 @@ struct DelayOffsetEntry {
   bool operator==(const DelayOffsetEntry&) const = default;
 };
 
-// Records that end at or before `begin` are of an earlier topic of the same name.
+// Records that end at or before `begin` belong to an earlier topic of the same name.
 struct TopicBegin {
   std::string topic;
   LogPosition begin;
@@ -154,9 +154,9 @@ struct QueueEnd {
   QueueOffset end;
 };
 
-// Whether a deleted group's offsets go too (code 207, cleanOffset).
+// Whether a deleted group's offsets are deleted too (code 207, cleanOffset).
 enum class CleanOffsets : std::uint8_t { kNo, kYes };
-// Whether a reset also answers the next pull of each queue with OFFSET_RESET (code 222).
+// Whether the next pull of each reset queue gets the response OFFSET_RESET (code 222).
 enum class PendingReset : std::uint8_t { kNo, kYes };
 
 EncodedCommand put_topics_command(const CommandStamp& stamp,
@@ -167,16 +167,16 @@ EncodedCommand put_groups_command(const CommandStamp& stamp,
                                   std::span<const protocol::SubscriptionGroupConfig> groups);
 EncodedCommand delete_group_command(const CommandStamp& stamp, std::string_view name,
                                     CleanOffsets clean);
-// `consumed_resets`: queues whose pending reset a pull has taken; applied before the offsets.
+// `consumed_resets` are queues whose pending reset a pull has taken. They are applied first.
 EncodedCommand commit_offsets_command(const CommandStamp& stamp,
                                       std::span<const OffsetEntry> offsets,
                                       std::span<const QueueKey> consumed_resets = {});
 EncodedCommand reset_offsets_command(const CommandStamp& stamp,
                                      std::span<const OffsetEntry> offsets, PendingReset pending);
-// An empty name means any; both empty is refused when applied.
+// An empty name matches any. If both are empty, the command is rejected when applied.
 EncodedCommand delete_offsets_command(const CommandStamp& stamp, std::string_view group,
                                       std::string_view topic);
-// `topic` empty: all topics of the source group. Each target topic's offsets are replaced.
+// An empty `topic` means all topics of the source group. Each target topic's offsets are replaced.
 EncodedCommand clone_offsets_command(const CommandStamp& stamp, std::string_view source_group,
                                      std::string_view target_group, std::string_view topic);
 EncodedCommand set_forbidden_command(const CommandStamp& stamp,
@@ -190,32 +190,33 @@ EncodedCommand set_feature_level_command(const CommandStamp& stamp, std::int32_t
 // Allows every member to delete its log before `position`; lower values have no effect.
 EncodedCommand trim_log_command(const CommandStamp& stamp, LogPosition position);
 
-// `client` owns the queues of `group`; every lock last renewed before `expired_before_ms` goes.
+// Grants `client` the queues of `group`. Drops every lock last renewed before `expired_before_ms`.
 EncodedCommand lock_queues_command(const CommandStamp& stamp, std::string_view group,
                                    std::string_view client, std::span<const LockedQueue> queues,
                                    std::int64_t expired_before_ms);
 EncodedCommand unlock_queues_command(const CommandStamp& stamp, std::string_view group,
                                      std::string_view client, std::span<const LockedQueue> queues);
 
-// Every member compares `last`, the leader's digest at the command of this kind before, with its
-// own there; position 0: the leader has none.
+// `last` is the leader's digest at the previous command of this kind, or has position 0 if there is
+// none. Every member compares it with its own digest at that position.
 EncodedCommand compare_state_command(const CommandStamp& stamp, const StateDigest& last);
 
-// `subscriptions` is all that is known of the group from now on; without topics, nothing is.
+// Replaces the group's subscriptions. If `subscriptions` has no topics, deletes them.
 EncodedCommand put_subscriptions_command(const CommandStamp& stamp, std::string_view group,
                                          const GroupSubscriptions& subscriptions);
 
-// The producers of the half messages at `positions` are asked once more.
+// Counts one more transaction check for each half message at `positions`.
 EncodedCommand count_checks_command(const CommandStamp& stamp,
                                     std::span<const LogPosition> positions);
 
-// Where topics begin that do not know it: made below kTopicBeginsLevel, or imported.
+// Sets the first log position of topics that lack one: created below kTopicBeginsLevel, or
+// imported.
 EncodedCommand set_topic_begins_command(const CommandStamp& stamp,
                                         std::span<const TopicBegin> begins);
-// Where queues end that have no message in the log any more, as seen at that position.
+// Records the end offsets of queues that have no message left in the log at the given position.
 EncodedCommand set_queue_ends_command(const CommandStamp& stamp, std::span<const QueueEnd> ends,
                                       LogPosition seen_at);
-// Some of the queue ends at the fork at `position`.
+// Records some of the queue ends at the fork at `position`.
 EncodedCommand add_fork_command(const CommandStamp& stamp, std::span<const QueueEnd> ends,
                                 LogPosition position);
 EncodedCommand set_site_retention_command(const CommandStamp& stamp,
@@ -223,18 +224,18 @@ EncodedCommand set_site_retention_command(const CommandStamp& stamp,
 using TopicStarts = std::vector<std::pair<std::string, TopicStart>>;
 EncodedCommand set_topic_starts_command(const CommandStamp& stamp, const TopicStarts& starts);
 EncodedCommand change_tier_command(const CommandStamp& stamp, const TierChange& change);
-// Store time was moved, see ClockSteps.
+// Records a step of store time; see ClockSteps.
 EncodedCommand step_clock_command(const CommandStamp& stamp, const ClockStep& step);
 
-// What consumers have done by POP, in this order.
+// Records POP operations, which are applied in this order.
 EncodedCommand pop_command(const CommandStamp& stamp, std::span<const PopStep> steps);
-// How a group's consumers ask for the messages of a topic.
+// Sets whether a group's consumers pull or pop a topic.
 EncodedCommand put_request_mode_command(const CommandStamp& stamp,
                                         const protocol::SetMessageRequestMode& mode);
 
 EncodedCommand change_lite_subscriptions_command(const CommandStamp& stamp,
                                                  std::span<const LiteSubscriptionChange> changes);
-// Those that have got a message at or behind `before` stay.
+// Lite topics that have a message at or after `before` are kept.
 EncodedCommand delete_lites_command(const CommandStamp& stamp, std::string_view topic,
                                     std::span<const std::string> lites, LogPosition before);
 
@@ -244,7 +245,7 @@ EncodedCommand change_rules_command(const CommandStamp& stamp, const RulesChange
 
 // Without limits, the quota is deleted.
 EncodedCommand put_quota_command(const CommandStamp& stamp, const protocol::Quota& quota);
-// For those of the topics or groups that exist and have no creator yet.
+// Affects only the topics or groups that exist and have no creator yet.
 EncodedCommand set_creator_command(const CommandStamp& stamp, protocol::QuotaKind kind,
                                    std::string_view user, std::span<const std::string> names);
 
@@ -266,14 +267,14 @@ struct ImportedState {
   std::vector<PopHeld> pops;
 };
 
-// A bound for one command's size, well under RocketMQ's largest message (4 MiB). Only a single
-// topic or group config that is larger itself makes a larger command.
+// The size limit of one command, well under RocketMQ's largest message (4 MiB). A command exceeds
+// it only if a single topic or group config does.
 inline constexpr std::size_t kCommandBytesMax = 1048576;
 
-// Replaces topics, groups, forbidden bits, offsets, delay progress and open transactions. Several
-// commands when one would exceed kCommandBytesMax: append all of them, in order;
-// StateMachine::import_open() is true until the last has been applied, and an import that broke off
-// is simply begun again.
+// Replaces topics, groups, forbidden bits, offsets, delay progress and open transactions. Returns
+// several commands if one would exceed kCommandBytesMax; append all of them in order.
+// StateMachine::import_open() is true until the last is applied. An interrupted import is
+// restarted.
 std::vector<EncodedCommand> import_state_commands(const CommandStamp& stamp,
                                                   const ImportedState& imported);
 

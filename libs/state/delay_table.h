@@ -21,7 +21,7 @@ class DelayTable {
 
  private:
   friend class StateMachine;
-  // False, without effect, when the level is already at or past `next`.
+  // Returns false and does nothing if the level is already at or past `next`.
   bool advance(std::int32_t level, QueueOffset next);
   void set(std::int32_t level, QueueOffset next);
   void clear();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The terms of the committed log and where each began. Changed only by StateMachine; readers use it
-// on the log shard. The log's own table, which also knows uncommitted terms, is replog's business.
+// on the log shard. replog keeps the log's own table, which includes uncommitted terms.
 #pragma once
 
 #include <cstdint>
@@ -33,12 +33,12 @@ class EpochTable {
 
  private:
   friend class StateMachine;
-  // Neither term nor start may decrease (then: no effect, false). An epoch with the start of the
-  // last one replaces it: that one holds nothing.
+  // Returns false and does nothing if the term or the start would decrease. An epoch with the same
+  // start as the last one replaces it, because that one is empty.
   bool append(const Epoch& epoch);
   // Drops epochs that end at or below `begin`; the one that holds `begin` stays.
   void trim(LogPosition begin);
-  // Drops epochs that start at or behind `end`.
+  // Drops epochs that start at or after `end`.
   void truncate(LogPosition end) {
     std::erase_if(epochs_, [&](const Epoch& epoch) { return epoch.start >= end; });
   }

@@ -13,11 +13,11 @@ namespace {
 using memory::key_bytes;
 using memory::text_bytes;
 
-// Where a topic begins, its counters, and its entries among the queues and in the order of names.
+// A topic's first log position, its counters, and its entries in the queue table and name order.
 constexpr std::size_t kBesideTopicBytes = 640 + memory::kNodeBytes;
 // A topic's name is also in its config and in the keys of these three.
 constexpr std::size_t kTopicNameCopies = 4;
-// The longest name of a group, as the key of its subscriptions.
+// The longest group name, as the key of the group's subscriptions.
 constexpr std::size_t kGroupKeyBytes = 360;
 
 std::size_t attribute_bytes(const auto& attributes) {

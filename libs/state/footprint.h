@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the entries of the replicated tables take in a member's memory, together with what the
-// broker keeps for each of them elsewhere. The leader refuses changes that would exceed a table's
-// share. Applying a command never looks at these numbers, so members may differ in their memory.
+// Estimates the memory that each entry of the replicated tables uses, including the broker's data
+// for it elsewhere. The leader rejects changes that would exceed a table's memory budget. Applying
+// a command never uses these numbers, so members may have different amounts of memory.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@
 
 namespace gantry::state {
 
-// A consume queue. It is counted from the start, because a message for it cannot be refused.
+// A consume queue. It counts from its creation, because a message for it cannot be rejected.
 inline constexpr std::size_t kQueueBytes = 512;
 // A request mode with the longest names.
 inline constexpr std::size_t kRequestModeBytes = 1280;
@@ -30,14 +30,14 @@ std::size_t footprint(const access::Rule& rule);
 std::size_t footprint(const access::User& user);
 std::size_t footprint_of_ban(std::string_view group, std::string_view topic);
 
-// What the tables may take, in bytes.
+// The memory budgets of the tables, in bytes.
 struct TableBudgets {
   std::size_t topics = memory::kUnlimited;
   std::size_t groups = memory::kUnlimited;
   std::size_t subscriptions = memory::kUnlimited;
-  // For each of these: users with their rules, read bans, and request modes.
+  // Applies separately to users with their rules, to read bans, and to request modes.
   std::size_t settings = memory::kUnlimited;
-  // How many queues the store has a place for. They stay when their topic gets fewer.
+  // The number of queues in the store. They remain when their topic's queue count is lowered.
   std::function<std::size_t()> stored_queues = [] { return std::size_t{0}; };
 };
 

@@ -26,7 +26,7 @@ const DeletedTopic* ForkTable::deleted_under(std::string_view group, std::string
   return std::ranges::binary_search(found->second.groups, group) ? &found->second : nullptr;
 }
 
-// The first one stays, so that a crash loop does not displace a restore.
+// The oldest fork is kept, so that a crash loop does not displace the fork of a restore.
 void ForkTable::add(Fork fork) {
   if (forks_.size() == kForksMax) forks_.erase(forks_.begin() + 1);
   oldest_ms_ = std::min(oldest_ms_, fork.wall_ms);
@@ -79,7 +79,7 @@ void StateMachine::note_deleted_topics(std::span<const std::string> topics, std:
       groups.insert(earlier->second.groups.begin(), earlier->second.groups.end());
     for (Fork& fork : forks_.forks_) fork.ends.erase(topic);
   }
-  // A group costs as much as the shorter of the two lists.
+  // The cost per group is proportional to the shorter of the two lists.
   const auto note = [&](const std::string& group, const auto& its_topics) {
     if (its_topics.size() < readers.size()) {
       for (const auto& [topic, value] : its_topics) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The places at which queue offsets began to be given out a second time (ADR 0045). Changed only by
-// StateMachine; readers use it on the log shard.
+// The log positions from which queue offsets were assigned a second time (ADR 0045). Changed only
+// by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct Fork {
   std::map<std::string, std::map<std::int32_t, QueueOffset>, std::less<>>
       ends{};  // by topic and id
 
-  // The first offset that may be given out again.
+  // The first offset that may be assigned a second time.
   QueueOffset end_of(std::string_view topic, std::int32_t queue_id) const;
 };
 
@@ -39,7 +39,7 @@ class ForkTable {
   bool empty() const { return forks_.empty() && deleted_.empty(); }
   const std::vector<Fork>& forks() const { return forks_; }  // the oldest first
   const DeletedTopics& deleted() const { return deleted_; }
-  // Null: the topic has not been deleted under this group.
+  // Returns null unless the topic was deleted while this group consumed it.
   const DeletedTopic* deleted_under(std::string_view group, std::string_view topic) const;
 
  private:
@@ -54,7 +54,7 @@ class ForkTable {
   std::vector<Fork> forks_;
   DeletedTopics deleted_;
   std::size_t deleted_groups_ = 0;      // the sum over deleted_
-  std::int64_t oldest_ms_ = INT64_MAX;  // at most every entry's wall_ms
+  std::int64_t oldest_ms_ = INT64_MAX;  // a lower bound of all entries' wall_ms
 };
 
 class StateMachine;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The subscription groups of a broker set and what each may not do, as committed. Changed only by
-// StateMachine; readers use it on the log shard.
+// The subscription groups of a broker set and their forbidden permissions, as committed. Changed
+// only by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,7 @@ class GroupTable {
 
  private:
   friend class StateMachine;
-  // True when the table changed: putting an equal config is no change.
+  // Returns true if the table changed. Putting an equal config is not a change.
   bool put(protocol::SubscriptionGroupConfig config);
   bool erase(std::string_view name);
   bool set_forbidden(std::string_view group, std::string_view topic, std::int32_t bits);

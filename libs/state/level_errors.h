@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The texts of refusals that concern the feature level, each with its remedy.
+// Error messages about the feature level, each with its remedy.
 #pragma once
 
 #include <cstdint>

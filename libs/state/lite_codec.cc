@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Subscriptions to lite topics in their Protobuf form.
+// Converts subscriptions to lite topics to and from Protobuf.
 #include "state.pb.h"
 #include "state/proto_codec.h"
 

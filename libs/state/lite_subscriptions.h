@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which clients consume which lite topics, as committed: the next leader goes on with them at once.
-// A subscription belongs to a client, not to its group. Changed only by StateMachine; readers use
-// it on the log shard.
+// The clients' subscriptions to lite topics, as committed, so that the next leader can serve them
+// at once. A subscription belongs to a client, not to its group. Changed only by StateMachine;
+// readers use it on the log shard.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,11 @@
 
 namespace gantry::state {
 
-// A client subscribes to some lite topics of a topic, and leaves others.
+// A client subscribes to some lite topics of a topic, and unsubscribes from others.
 struct LiteSubscriptionChange {
   std::string group, client, topic;
   std::vector<std::string> add, remove;
-  bool leaves = false;  // it consumes nothing any more
+  bool leaves = false;  // the client unsubscribes from everything
   bool operator==(const LiteSubscriptionChange&) const = default;
 };
 
@@ -30,7 +30,7 @@ class LiteSubscriptions {
   using Lites = std::set<std::string, std::less<>>;
   struct Client {
     std::string topic;
-    Lites lites;  // none: it has only said that it is there
+    Lites lites;  // empty if the client has only announced itself
   };
   using Clients = std::map<std::string, Client, std::less<>>;
   struct Subscriber {
@@ -40,7 +40,7 @@ class LiteSubscriptions {
   const Client* find(std::string_view group, std::string_view client) const;
   const Clients* of(std::string_view group) const;
   const std::map<std::string, Clients, std::less<>>& all() const { return groups_; }
-  // Of one lite topic, by the name of its queue. Valid until the next change.
+  // Returns the subscribers of the lite topic with this queue name. Valid until the next change.
   std::span<const Subscriber> of_queue(std::string_view queue) const;
   std::size_t size() const { return size_; }  // pairs of client and lite topic
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lite topics of a broker set, as committed (docs/internals/adr/0020-lite-topics.md). There may
-// be millions, so this table holds as little of each as it can: where its newest message lies in
-// the log, and every 64th. From there, records lead back to the messages before them. Changed only
-// by StateMachine; readers use it on the log shard.
+// be millions, so this table holds only the log positions of each one's newest message and of every
+// 64th. From there, each record links to the previous message. Changed only by StateMachine;
+// readers use it on the log shard.
 #pragma once
 
 #include <cstddef>
@@ -19,12 +19,12 @@
 
 namespace gantry::state {
 
-// What the record of a lite topic's message says.
+// A lite topic's message, as described by its record.
 struct LiteMessage {
   std::string_view topic, lite;
   QueueOffset offset;  // in the queue of the lite topic
   LogPosition position;
-  // Of the message before, if the record leads there.
+  // The position of the previous message, if the record links to it.
   LogPosition previous = kNoPrevious;
   std::int64_t store_ms = 0;
   std::string_view source{};  // for a light message queue, the topic of the record
@@ -45,10 +45,10 @@ class LiteTopic {
   LogPosition last() const { return last_; }  // of the newest message's record
   std::int64_t last_ms() const { return last_ms_; }
   SourceTopics sources() const { return sources_; }
-  // The nearest message at or behind `offset`, which lies in [begin(), end()), whose place is
-  // known. All records from there down to `offset` lead to the one before.
+  // Returns the nearest known place at or after `offset`, which must be in [begin(), end()). Every
+  // record from there down to `offset` links to its predecessor.
   Place place_behind(QueueOffset offset) const;
-  // The offset after the last known place before `position`, which is exact for that of a Fork.
+  // Returns the offset after the last known place before `position`. Exact for a Fork's position.
   QueueOffset end_before(LogPosition position) const;
   const std::vector<Place>& places() const { return places_; }  // ascending
 
@@ -70,30 +70,30 @@ class LiteTable {
   static constexpr std::string_view kLightQueues{};
 
   const LiteTopic* find(std::string_view topic, std::string_view lite) const;
-  // By the name of a lite topic's queue (protocol::lite_queue()), or of a light message queue.
+  // Takes the name of a lite topic's queue (protocol::lite_queue()), or of a light message queue.
   const LiteTopic* find_queue(std::string_view queue) const;
-  // Those of one topic; null: it has none.
+  // Returns the lite topics of `topic`, or null if it has none.
   const Topics* of(std::string_view topic) const;
   const std::map<std::string, Topics, std::less<>>& all() const { return topics_; }
   std::size_t size() const { return size_; }
-  // Where a new light message queue begins: no removed one has given out this offset.
+  // The first offset of a new light message queue. No removed queue has assigned this offset.
   QueueOffset first_light_offset() const { return first_light_offset_; }
 
  private:
   friend class StateMachine;
-  // Without effect if the queue has that offset already.
+  // Does nothing if the queue already has that offset.
   void add(const LiteMessage& message);
-  // False: there is no such lite topic, or it has got a message at or behind `before`.
+  // Returns false if there is no such lite topic, or if it has a message at or after `before`.
   bool erase(std::string_view topic, std::string_view lite, LogPosition before);
   void erase_topic(std::string_view topic);
   void clear() {
     topics_.clear();
     size_ = 0;
   }
-  // To the ends of the light message queues that trim(position) would remove.
+  // Raises first_light_offset() to the ends of the light queues that trim(position) would remove.
   void raise_first_light_offset(LogPosition position);
-  // The log begins at `position` now. Returns the queues of those that have no message left; they
-  // are gone.
+  // Drops the messages before `position`, where the log begins. Removes the lite topics that become
+  // empty, and returns their queue names.
   std::vector<std::string> trim(LogPosition position);
   // The same for the lite topics of one topic.
   std::vector<std::string> trim(const std::string& topic, LogPosition position);
@@ -104,7 +104,7 @@ class LiteTable {
   bool may_have_source(std::uint32_t source) const { return sources_.contains(source); }
   template <class StartOf>
   std::vector<std::string> trim_each(const std::string& topic, StartOf start_of);
-  // False: the parts do not fit together.
+  // Returns false if the arguments are inconsistent.
   bool restore(std::string topic, std::string lite, LiteTopic::Place last, QueueOffset begin,
                std::int64_t last_ms, std::vector<LiteTopic::Place> places, SourceTopics sources);
 

@@ -34,9 +34,9 @@ class LockTable {
  private:
   friend class StateMachine;
   void put(std::string_view group, LockedQueue queue, LockOwner owner);
-  // Without effect when somebody else owns it.
+  // Does nothing if another client owns the queue.
   void release(std::string_view group, std::string_view client, const LockedQueue& queue);
-  // Locks that were last renewed before `time_ms`.
+  // Drops the locks that were last renewed before `time_ms`.
   void drop_expired(std::int64_t time_ms);
   void remove(std::string_view group);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What RocketMQ allows as a topic or group name, with its own remarks for response code 29, and the
-// names built from others. Pure functions.
+// RocketMQ's rules for topic and group names, with its remarks for response code 29, and the names
+// that are derived from others. Pure functions.
 #pragma once
 
 #include <string>
@@ -22,7 +22,7 @@ using protocol::pop_retry_topic;
 using protocol::pop_retry_topic_v2;
 using protocol::retry_topic;
 
-// kInvalidArgument; the message is the remark to answer with.
+// Fails with kInvalidArgument, whose message is the remark for the response.
 Result<void> validate_topic_name(std::string_view topic);
 Result<void> validate_group_name(std::string_view group);
 // For the name of a topic or group that may exist already: earlier releases of RocketMQ allowed

@@ -28,8 +28,8 @@ struct OffsetLoad {
   bool operator==(const OffsetLoad&) const = default;
 };
 
-// The offsets of a group in that many queues of a topic. While a consumer is at work, the leader
-// also holds a cursor for each one, and a copy on its way into the log.
+// The memory for a group's offsets in `queues` queues of a topic. While a consumer is active, the
+// leader also holds a cursor for each offset, and a copy in flight to the log.
 inline OffsetLoad load_of(std::string_view group, std::string_view topic, std::size_t queues) {
   constexpr std::size_t kPerTopicBytes = 384, kPerQueueBytes = 256;
   if (queues == 0) return {};

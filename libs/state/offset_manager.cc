@@ -73,12 +73,12 @@ Result<void> OffsetManager::admit(const OffsetLoad& more) {
 
 Result<void> OffsetManager::admit(std::string_view group, std::string_view topic,
                                   std::int32_t queue_id) {
-  // Apache RocketMQ must find these two if it takes the store back.
+  // Apache RocketMQ needs these two offsets if it reopens the store.
   const bool of_transactions =
       group == kTransactionGroup && (topic == kTransHalfTopic || topic == kTransOpHalfTopic);
   if (of_transactions || query(group, topic, queue_id)) return {};
   const OffsetLoad more = load_of_another(group, topic);
-  // The broker moves messages there that the group could read before.
+  // A retry topic may use the reserve: it gets messages that the group could already read.
   if (is_retry_topic(topic)) return memory_budget_.admit_to_reserve(load().bytes, more.bytes);
   return admit(more);
 }
@@ -223,7 +223,8 @@ void OffsetManager::reset(std::vector<OffsetEntry> entries, PendingReset pending
   log_.append_command(reset_offsets_command(stamp(), entries, pending).body,
                       [this, guard = std::weak_ptr(guard_), sent = std::move(sent),
                        done = std::move(done)](Result<void> result) mutable {
-                        // Applied, the table says the same; failed, the table is right again.
+                        // Whether the command was applied or failed, the table is authoritative
+                        // again.
                         if (!guard.expired()) settle(*sent);
                         finish(done, std::move(result));
                       });
@@ -276,7 +277,7 @@ void OffsetManager::flush(Done done) {
 void OffsetManager::append_dirty() {
   last_flush_us_ = clock_.steady_us();
   due_.splice(due_.end(), dirty_);
-  ++batches_in_flight_;  // a refused batch reports at once, and must not end the waiters' flush
+  ++batches_in_flight_;  // a rejected batch completes at once, and must not end the waiters' flush
   while (!due_.empty()) {
     ++batches_in_flight_;
     append_batch();

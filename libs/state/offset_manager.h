@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumer offsets as the leader answers them: the committed table plus what consumers have
-// committed since. New offsets are visible at once and go into the log in batches; a change of
-// leader loses at most what came since the last batch, which consumers then see again.
+// The leader's view of consumer offsets: the committed table plus the consumers' later commits. New
+// offsets are visible at once and go into the log in batches. A change of leader loses at most the
+// commits since the last batch, and consumers then see those messages again.
 //
 // One per StateMachine, used on the log shard only. On a follower it shows the committed table.
-// Pending resets (code 222): reset() makes the new offset visible and pending; while pending,
-// commits are ignored and query() answers the reset offset; the first pull takes it
+// Pending resets (code 222): reset() makes the new offset visible and pending. While it is pending,
+// commits are ignored and query() returns the reset offset. The first pull takes it
 // (take_pending_reset), which is replicated with the next batch. A new leader that has not seen
 // that batch resets the consumer to the same offset once more.
 #pragma once
@@ -32,8 +32,8 @@
 
 namespace gantry::state {
 
-// A group's offsets in one queue, as far as the table does not have them. A consumer's place keeps
-// a pointer to it (OffsetManager::keep), so that its pulls need no lookup.
+// A group's offsets in one queue that the table does not have. The pull path keeps a pointer to it
+// for each consumer (OffsetManager::keep), so that pulls need no lookup.
 class OffsetCursor : public boost::intrusive::list_base_hook<
                          boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
  public:
@@ -48,11 +48,11 @@ class OffsetCursor : public boost::intrusive::list_base_hook<
 
   QueueOffset offset_;  // without has_offset_, only the last value that was committed here
   const std::string *group_ = nullptr, *topic_ = nullptr;
-  OffsetLoad reserved_;  // until the table has an offset of the queue
+  OffsetLoad reserved_;  // budget held until the table has an offset of the queue
   std::int32_t queue_id_ = 0;
   ResetState reset_ = ResetState::kFromTable;
   bool has_offset_ = false;
-  bool has_commit_ = false, has_taken_ = false;  // what the table has yet to confirm
+  bool has_commit_ = false, has_taken_ = false;  // changes that are not in the table yet
   // A cursor with such changes is in one list: the dirty ones, or those of a command in flight.
   bool is_dirty_ = false;
   bool is_kept_ = false, is_plain_ = false;
@@ -63,7 +63,7 @@ class OffsetManager final : public StateMachine::Listener {
   using Done = replog::CommandLog::Done;
   enum class CommitResult : std::uint8_t {
     kStored,
-    kPendingReset,  // not stored: answer 0 with `Offset has been previously reset`
+    kPendingReset,  // not stored; respond 0 with `Offset has been previously reset`
     kNotLeading,    // not stored
     kNoCapacity,    // not stored: admit() says why
   };
@@ -72,14 +72,14 @@ class OffsetManager final : public StateMachine::Listener {
   OffsetManager(StateMachine& machine, replog::CommandLog& log, Clock& clock);
   ~OffsetManager() override;
 
-  // Call when this member's term-start record has been applied: everything before is in the table.
+  // Call once the term-start record of this member, and thus every earlier record, is applied.
   void begin_term(Term term);
-  // Drops all that was not committed.
+  // Drops all changes that are not committed in the log.
   void end_term();
 
-  // What offsets may take. Without it, there is no limit.
+  // Sets the memory budget for offsets. By default, there is no limit.
   void limit(const OffsetLoad& max);
-  // Whether the group has an offset in that queue, or may get one.
+  // Succeeds if the group has an offset in that queue, or if the budget allows a new one.
   Result<void> admit(std::string_view group, std::string_view topic, std::int32_t queue_id);
   Result<void> admit(std::span<const OffsetEntry> entries);
   // Reserves memory budget for a command's new offsets, until the returned callback runs.
@@ -90,15 +90,14 @@ class OffsetManager final : public StateMachine::Listener {
   CommitResult commit(std::string_view group, std::string_view topic, std::int32_t queue_id,
                       QueueOffset offset);
 
-  // How far a consumer has pulled: memory of this leader only. Falls back to query().
+  // Returns how far a consumer has pulled. Not replicated. Falls back to query().
   std::optional<QueueOffset> query_pull_offset(std::string_view group, std::string_view topic,
                                                std::int32_t queue_id) const;
   // Returns the queue's cursor, whose `pulled` the caller must set. It is valid until version()
   // changes. Null if memory is short; lag is then less detailed, and commits go by name.
   OffsetCursor* keep(std::string_view group, std::string_view topic, std::int32_t queue_id);
   std::uint64_t version() const { return version_; }
-  // Does what commit() would do. Returns false, and does nothing, if that needs a look at the
-  // table.
+  // Like commit(), but returns false and does nothing if that would need a table lookup.
   bool try_commit(OffsetCursor& cursor, QueueOffset offset) {
     if (!cursor.is_plain_) return false;
     if (cursor.offset_ == offset) return cursor.has_offset_;
@@ -112,7 +111,7 @@ class OffsetManager final : public StateMachine::Listener {
 
   bool has_pending_reset(std::string_view group, std::string_view topic,
                          std::int32_t queue_id) const;
-  // For the pull path: the offset to answer OFFSET_RESET with, once. Cheap when nothing is pending.
+  // For pulls: returns the offset for an OFFSET_RESET response, once. Cheap if no reset is pending.
   std::optional<QueueOffset> take_pending_reset(std::string_view group, std::string_view topic,
                                                 std::int32_t queue_id);
 
@@ -121,19 +120,19 @@ class OffsetManager final : public StateMachine::Listener {
   std::vector<std::string> topics_of(std::string_view group) const;  // sorted
   std::vector<std::string> groups_of(std::string_view topic) const;  // sorted
 
-  // Each appends one command behind a flush of what was committed before it. `done` may be empty.
+  // Each flushes the earlier commits, and then appends one command. `done` may be empty.
   void reset(std::vector<OffsetEntry> entries, PendingReset pending, Done done);
-  void remove(std::string_view group, std::string_view topic, Done done);  // empty = any, not both
+  void remove(std::string_view group, std::string_view topic, Done done);  // one name may be empty
   void clone(std::string_view source_group, std::string_view target_group, std::string_view topic,
              Done done);
 
-  // Call from a timer: flushes when that much time has passed since the last time, there is
-  // something to write and no batch is on its way. One call writes up to kOffsetsPerCall offsets.
-  // Returns true if more are due, and must then be called again soon.
+  // Call from a timer. Flushes if `interval_us` has passed since the last flush, there is something
+  // to write and no batch is in flight. One call writes up to kOffsetsPerCall offsets. Returns true
+  // if more are due, and must then be called again soon.
   static constexpr std::size_t kOffsetsPerCall = 256;
   bool flush_if_due(std::int64_t interval_us);
-  // Writes everything now (shutdown, hand-over, before a delete). `done` gets the first error, or
-  // success once all of it, and what was on its way, is applied. It may be empty.
+  // Writes everything at once (for shutdown, leadership transfer or a delete). `done` may be empty.
+  // It gets the first error, or success once these and all in-flight batches are applied.
   void flush(Done done);
   // Queues with a change that is not yet in the log.
   std::size_t dirty() const { return dirty_.size() + due_.size(); }
@@ -167,7 +166,7 @@ class OffsetManager final : public StateMachine::Listener {
     cursor.unlink();
     dirty_.push_back(cursor);
   }
-  // Lets the table answer for these cursors again.
+  // Makes the table authoritative for these cursors again.
   void settle(Cursors& cursors);
   void append_dirty();
   void append_batch();
@@ -182,18 +181,18 @@ class OffsetManager final : public StateMachine::Listener {
   Clock& clock_;
   Term term_;
   bool leading_ = false;
-  QueueTree<OffsetCursor> cursors_;  // kept, dirty, or on their way into the table
+  QueueTree<OffsetCursor> cursors_;  // kept, dirty, or in flight
   Cursors dirty_, due_;              // due_ has the dirty ones whose flush has begun
   memory::MemoryBudget memory_budget_{"offsets"}, lite_budget_{"offsets of lite topics"};
   memory::PressureLimit pull_pressure_limit_;
-  OffsetLoad new_in_overlay_, reserved_;  // on their way into the table
+  OffsetLoad new_in_overlay_, reserved_;  // offsets that are not in the table yet
   std::size_t pending_in_overlay_ = 0;
   std::size_t batches_in_flight_ = 0;
-  std::vector<Waiter> waiters_;  // for no batch in flight
+  std::vector<Waiter> waiters_;  // they wait until no batch is in flight
   std::uint64_t version_ = 0;
   std::int64_t last_flush_us_ = 0;
-  // Replaced at every term: callbacks of an earlier one, or of a manager that is gone, find
-  // nothing.
+  // Replaced at every term, so that callbacks of an earlier term or a destroyed manager see that it
+  // has expired.
   std::shared_ptr<bool> guard_;
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Consumer offsets as committed, and the resets that wait for a pull. Changed only by StateMachine;
-// readers use it on the log shard. The leader's answers come from OffsetManager, which knows newer
-// values than this table.
+// readers use it on the log shard. The leader responds from OffsetManager, which has newer values
+// than this table.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ class OffsetTable {
  public:
   struct Entry {
     QueueOffset offset;
-    bool pending_reset = false;  // the next pull of the queue is answered with OFFSET_RESET
+    bool pending_reset = false;  // the next pull of the queue gets OFFSET_RESET
   };
   using Tree = QueueTree<Entry, RowOrder::kKept>;
 
@@ -45,10 +45,10 @@ class OffsetTable {
   void reset(std::string_view group, std::string_view topic, std::int32_t queue_id,
              QueueOffset offset, bool pending);
   void consume_reset(std::string_view group, std::string_view topic, std::int32_t queue_id);
-  // Either name may be empty for any, not both. True when something was removed.
+  // One of the names may be empty, and then matches any. Returns true if anything was removed.
   bool remove(std::string_view group, std::string_view topic);
   bool remove(const TopicNames& topics);  // of every group
-  // Empty topic: all. The target's queues of each copied topic are replaced, resets are not copied.
+  // An empty `topic` means all. Replaces the target's queues of each topic. Resets are not copied.
   void clone(std::string_view source_group, std::string_view target_group, std::string_view topic);
   void clear();
   void clone_queues(const Tree::Queues& source, std::string_view target_group,

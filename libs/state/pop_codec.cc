@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Steps of POP in their Protobuf form.
+// Converts POP steps to and from Protobuf.
 #include <fmt/core.h>
 
 #include <utility>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumers do by POP with the messages of a queue, as values: they travel in the log and
-// change PopTable. Each step names what its leader saw, so that one that comes too late has no
-// effect.
+// POP operations on a queue, as values that are replicated in the log and change PopTable. Each
+// step names the state that its leader saw, so that a stale step has no effect.
 #pragma once
 
 #include <cstdint>
@@ -24,16 +23,17 @@ struct QueueKey {
   auto operator<=>(const QueueKey&) const = default;
 };
 
-// A consumer gets messages that nobody else gets for a while.
+// A consumer pops messages, which become invisible to other consumers for a while.
 struct PopTake {
-  std::optional<QueueOffset> from{};  // where new messages began; nullopt: the group had no offset
-  QueueOffset to;                     // where they begin now
-  std::vector<QueueOffset> fresh{};   // those below `to` that were taken; nobody wants the others
-  std::vector<QueueOffset> again{};   // whose time was over
-  std::int64_t popped_ms = 0;         // names the delivery: later than any earlier one of a message
-  std::int64_t now_ms = 0;      // by a clock that nobody sets and that goes on with each leader
-  std::int64_t visible_ms = 0;  // by the same clock
-  std::string attempt{};        // the same one again gets the same messages; in order only
+  // the first new offset before the pop; nullopt if the group had no offset
+  std::optional<QueueOffset> from{};
+  QueueOffset to;                    // the first new offset after the pop
+  std::vector<QueueOffset> fresh{};  // first deliveries; other offsets below `to` are skipped
+  std::vector<QueueOffset> again{};  // redeliveries, whose invisible time had ended
+  std::int64_t popped_ms = 0;        // identifies the delivery; grows with each one of a message
+  std::int64_t now_ms = 0;           // by a clock that is never set and continues across leaders
+  std::int64_t visible_ms = 0;       // by the same clock
+  std::string attempt{};             // orderly pops only: a repeated id gets the same messages
   bool operator==(const PopTake&) const = default;
 };
 
@@ -48,28 +48,28 @@ struct PopFinish {
   bool operator==(const PopFinish&) const = default;
 };
 
-// A consumer keeps a message for longer, or gives it back sooner.
+// A consumer extends or shortens a message's invisible time.
 struct PopHide {
   PopFinish::Delivery delivery;
-  std::int64_t popped_ms = 0;  // names it from now on
+  std::int64_t popped_ms = 0;  // the delivery's new identifier
   std::int64_t visible_ms = 0;
-  bool suspend = false;  // its next delivery does not count as one more
+  bool suspend = false;  // the next delivery does not count as a retry
   bool operator==(const PopHide&) const = default;
 };
 
-// A message that a consumer has.
+// A message that is popped and not yet acknowledged.
 struct PopLease {
-  std::int64_t popped_ms = 0;   // names the delivery: consumers say it when they acknowledge
-  std::int64_t visible_ms = 0;  // from then on others may take the message; see PopTake::now_ms
-  std::int32_t returns = 0;     // how often it has come back
-  bool suspended = false;       // the next time does not count
+  std::int64_t popped_ms = 0;   // identifies the delivery; consumers send it with their ack
+  std::int64_t visible_ms = 0;  // the end of the invisible time; see PopTake::now_ms
+  std::int32_t returns = 0;     // the number of redeliveries
+  bool suspended = false;       // the next redelivery does not count
   bool operator==(const PopLease&) const = default;
 };
 
-// All that a group has from one queue.
+// A group's leases in one queue.
 struct PopHeld {
   QueueKey of;
-  QueueOffset next;  // nobody has taken anything from here on
+  QueueOffset next;  // the first offset that has never been popped
   std::string attempt{};
   std::map<QueueOffset, PopLease> leases{};
 };

@@ -38,7 +38,7 @@ void PopWindow::take(const PopTake& take, bool with_fresh) {
   if (with_fresh) {
     for (const QueueOffset offset : take.fresh) put(offset, {take.popped_ms, take.visible_ms});
     next_ = take.to;
-    // The queue has become shorter. No snapshot with such leases could be read.
+    // The queue has become shorter. Drop the leases beyond its end, or snapshots would not load.
     PopFinish beyond;
     for (const auto& [offset, lease] : leases_ | std::views::reverse) {
       if (offset < next_) break;

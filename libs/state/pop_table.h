@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumers have taken by POP and not acknowledged yet, as committed
-// (docs/internals/adr/0019-pop.md). There is one window for each group and queue. It begins at the
-// group's committed offset; what lies in it without a lease is done with. A queue without leases
-// needs no window. Changed only by StateMachine; readers use it on the log shard.
+// The popped, unacknowledged messages, as committed (docs/internals/adr/0019-pop.md). There is one
+// window for each group and queue. It begins at the group's committed offset, and its messages
+// without a lease count as consumed. A queue without leases needs no window. Changed only by
+// StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <cstdint>
@@ -27,13 +27,13 @@ class PopWindow {
   using Leases = SortedWindow<Lease, OffsetOf>;
   using ByTime = SortedWindow<std::pair<std::int64_t, QueueOffset>>;  // visible_ms and offset
 
-  // All before it is done with, and nobody has taken anything from next() on.
+  // All messages before begin() are consumed. No message from next() on has been popped.
   QueueOffset begin() const { return leases_.empty() ? next_ : leases_.begin()->first; }
   QueueOffset next() const { return next_; }
   const Leases& leases() const { return leases_; }
   const ByTime& by_time() const { return by_time_; }
   const PopLease* find(QueueOffset offset) const;
-  // Of the newest pop in order; empty: it had none.
+  // The attempt id of the newest orderly pop, or empty if it had none.
   const std::string& attempt() const { return attempt_; }
 
  private:
@@ -59,13 +59,13 @@ class PopTable {
   }
   const Tree& tree() const { return tree_; }
   std::size_t leases() const { return leases_; }  // of all windows
-  // An empty name means any. Lite topics count for the topic that they are in.
+  // An empty name matches any. Lite topics count toward their parent topic.
   std::size_t leases_of(std::string_view group, std::string_view topic) const;
 
  private:
   friend class StateMachine;
-  // Takes the step for a group whose offset is `committed`. Returns the offset that it has then;
-  // nullopt: the step had no effect, because the offset was changed from outside meanwhile.
+  // Applies the step for a group whose offset is `committed`, and returns the new offset. Returns
+  // nullopt and does nothing if something else has changed the offset meanwhile.
   std::optional<QueueOffset> apply(const PopStep& step, std::optional<QueueOffset> committed);
   void drop(std::string_view group, std::string_view topic, std::int32_t queue_id);
   void drop(std::string_view group, std::string_view topic);  // an empty name means any

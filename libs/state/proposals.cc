@@ -19,17 +19,17 @@ namespace {
 template <class Config>
 struct Pending {
   std::uint64_t id = 0;
-  std::optional<Config> config;  // nullopt: deleted
+  std::optional<Config> config;  // nullopt for a deletion
 };
 
-// Changes on their way.
+// Changes in flight.
 template <class Config>
 struct Overlay {
   StringMap<std::vector<Pending<Config>>> by_name;  // oldest first, never an empty list
   std::size_t bytes = 0;
 };
 
-// nullptr: nothing is on its way for `name`; else the newest change.
+// Returns the newest in-flight change of `name`, or nullptr if there is none.
 template <class Config>
 const Pending<Config>* newest(const Overlay<Config>& overlay, std::string_view name) {
   const auto it = overlay.by_name.find(name);
@@ -73,7 +73,7 @@ std::size_t growth_of(const Config* before, const Config& after) {
   return memory::growth(before == nullptr ? 0 : footprint(*before), footprint(after));
 }
 
-// Calls `done` when all of several appends have reported.
+// Calls `done` when all of several appends have completed.
 class Join {
  public:
   Join(std::size_t count, Proposals::Done done) : left_(count), done_(std::move(done)) {}
@@ -97,10 +97,10 @@ struct Proposals::Overlays {
   Overlay<GroupSubscriptions> subscriptions;
   std::map<const memory::MemoryBudget*, std::size_t> setting_bytes;
   std::uint64_t settled = 0;    // counts the changes that have left the view
-  std::int32_t raising_to = 0;  // a feature level that is on its way; 0: none
+  std::int32_t raising_to = 0;  // the feature level in flight, or 0
 
-  // What takes change `id` of `names` out of the view again, then calls `done`. Harmless once the
-  // view belongs to an earlier term.
+  // Returns a callback that removes change `id` of `names` from the view, and then calls `done`. It
+  // is harmless if the view's term has ended.
   template <class Config>
   static Done settle(const std::shared_ptr<Overlays>& view, Overlay<Config> Overlays::* part,
                      std::uint64_t id, std::vector<std::string> names, Done done) {
@@ -262,7 +262,7 @@ void Proposals::put_topics(std::vector<protocol::TopicConfig> topics, Done done,
 void Proposals::delete_topics(std::vector<std::string> names, Done done) {
   EncodedCommand command = delete_topics_command(stamp(), names);
   if (auto allowed = check(command); !allowed) return finish(done, std::move(allowed));
-  offsets_.flush({});  // offsets written after the delete would come back to life
+  offsets_.flush({});  // otherwise, offsets written after the delete would reappear
   const std::uint64_t id = next_id_++;
   for (const std::string& name : names) {
     add<protocol::TopicConfig>(overlays_->topics, name, id, std::nullopt);
@@ -329,7 +329,7 @@ void Proposals::set_feature_level(std::int32_t level, Done done) {
   append(set_feature_level_command(stamp(), level),
          [before, view = std::weak_ptr(overlays_),
           done = std::move(done)](Result<void> result) mutable {
-           // What was not written does not come before what follows.
+           // If the append failed, later commands must not rely on the new level.
            const auto alive = view.lock();
            if (!result && alive) alive->raising_to = before;
            finish(done, std::move(result));

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the leader changes the replicated tables, and its view of them: what is applied plus its own
-// commands that are still on their way, so that decisions see their own writes. A send that creates
-// a topic can be appended right behind the command that creates it.
+// Proposes the leader's changes to the replicated tables, and keeps its view of them: the applied
+// state plus its own in-flight commands, so that decisions see their own writes. A send that
+// creates a topic can be appended directly after the command that creates it.
 //
-// One per StateMachine, used on the log shard only. Whether a change is allowed (names, system
-// topics, permissions) is the caller's decision, see name_rules.h and topic_rules.h.
+// One per StateMachine, used on the log shard only. The caller decides whether a change is allowed
+// (names, system topics, permissions); see name_rules.h and topic_rules.h.
 #pragma once
 
 #include <cstdint>
@@ -41,27 +41,27 @@ class Proposals {
 
   // Call when this member's term-start record has been applied; also begins the offsets' term.
   void begin_term(Term term);
-  // Call when leadership ends: the view is the applied tables again. Ends the offsets' term too.
+  // Call when leadership ends. Resets the view to the applied tables, and ends the offsets' term.
   void end_term();
   bool leading() const { return leading_; }
 
-  // What the tables may take. Without it, there is no limit.
+  // Sets the tables' memory budgets. By default, there is no limit.
   void limit(TableBudgets shares);
   // Groups named %LMQ%… then exist with default settings, unless they have been created.
   void enable_light_groups() { has_light_groups_ = true; }
   enum class For : std::uint8_t {
     kClient,
     kReturnedMessage,  // its topic may use the reserve of the memory budget
-    kBroker,           // what the broker itself needs is never refused
+    kBroker,           // the broker's own topics are never rejected
   };
   // Checks whether they would fit the memory budget.
   Result<void> admit(std::span<const protocol::TopicConfig> topics, For whom = For::kClient);
   Result<void> admit(std::span<const protocol::SubscriptionGroupConfig> groups);
-  Result<void> admit_request_mode();  // for one more
+  Result<void> admit_request_mode();  // checks the budget for one more
 
   // The leader's view. Pointers are valid until the next change of the view.
   const protocol::TopicConfig* find_topic(std::string_view name) const;
-  // Its creation or deletion is not committed yet, so it is not known where it begins.
+  // Whether the topic's creation or deletion is uncommitted, so that its first position is unknown.
   bool is_topic_unsettled(std::string_view name) const;
   const protocol::SubscriptionGroupConfig* find_group(std::string_view name) const;
   const GroupSubscriptions* find_subscriptions(std::string_view group) const;
@@ -78,11 +78,11 @@ class Proposals {
   void delete_group(std::string_view name, CleanOffsets clean, Done done);
   void set_forbidden(std::vector<ForbiddenEntry> entries, Done done);
   void set_feature_level(std::int32_t level, Done done);
-  // What commands may be written at: the applied level, or one that is on its way.
+  // The level at which commands may be written: the applied one, or one that is in flight.
   std::int32_t feature_level() const;
   void trim_log(LogPosition position, Done done);
   void set_delay_offset(const DelayOffsetEntry& entry, Done done);
-  // Members compare their state with this one's as of the last comparison.
+  // Makes the members compare their state with this member's, as of the last comparison.
   void compare_state(Done done);
   // The caller has decided that `client` may own them, and keeps the leader's view of the locks.
   void lock_queues(std::string_view group, std::string_view client,
@@ -90,25 +90,25 @@ class Proposals {
                    std::int64_t expired_before_ms, Done done);
   void unlock_queues(std::string_view group, std::string_view client,
                      std::span<const LockedQueue> queues, Done done);
-  // Replaces what is known of the group's subscriptions; without topics, forgets it.
+  // Replaces the group's subscriptions. If `subscriptions` has no topics, deletes them.
   void put_subscriptions(std::string_view group, GroupSubscriptions subscriptions, Done done);
-  // The producers of the half messages at `positions` are asked once more.
+  // Counts one more transaction check for each half message at `positions`.
   void count_checks(std::span<const LogPosition> positions, Done done);
-  // Where topics begin that do not know it, as far as the caller's queues tell.
+  // Sets the first log position of topics that lack one. The caller derives it from its queues.
   void set_topic_begins(std::span<const TopicBegin> begins, Done done);
-  // Where queues end whose messages are all gone, as the caller's queues tell now.
+  // Records the end offsets of queues whose messages are all deleted, as the caller sees them.
   void set_queue_ends(std::span<const QueueEnd> ends, LogPosition seen_at, Done done);
   void add_fork(std::span<const QueueEnd> ends, LogPosition position, Done done);
   void set_site_retention(const SiteRetention& retention, Done done);
   void set_topic_starts(const TopicStarts& starts, Done done);
   void change_tier(const TierChange& change, Done done);
-  // Store time is about to be moved, see ClockSteps.
+  // Records a step of store time that is about to happen; see ClockSteps.
   void step_clock(const ClockStep& step, Done done);
   // The caller has asked OffsetManager::admit() for queues in which the group has no offset.
   void pop(std::span<const PopStep> steps, Done done);
   void put_request_mode(const protocol::SetMessageRequestMode& mode, Done done);
   void change_lite_subscriptions(std::span<const LiteSubscriptionChange> changes, Done done);
-  // Lite topics without a message at or behind `before`, and every group's offsets of them.
+  // Deletes the lite topics that have no message at or after `before`, with all their offsets.
   void delete_lites(std::string_view topic, std::span<const std::string> lites, LogPosition before,
                     Done done);
   void change_user(const UserChange& change, Done done);
@@ -125,11 +125,11 @@ class Proposals {
 
   void clear_view();
   CommandStamp stamp() const;
-  // Why `command` may not be appended now; nullopt: it may.
+  // Fails with the reason if `command` may not be appended now.
   Result<void> check(const EncodedCommand& command) const;
   // Appends a command that changes nothing in the view.
   void append(EncodedCommand command, Done done);
-  // The same for one that adds `more` bytes to a table which takes `used`.
+  // The same for a command that adds `more` bytes to a table that uses `used` bytes.
   void append_setting(EncodedCommand command, memory::MemoryBudget& share, std::size_t used,
                       std::size_t more, Done done);
 
@@ -147,7 +147,7 @@ class Proposals {
   bool has_light_groups_ = false;
   mutable protocol::SubscriptionGroupConfig light_group_;  // the last one that was found
   std::uint64_t next_id_ = 1;
-  std::shared_ptr<Overlays> overlays_;  // replaced at every term: late callbacks find nothing
+  std::shared_ptr<Overlays> overlays_;  // replaced at every term, so late callbacks do nothing
 };
 
 }  // namespace gantry::state

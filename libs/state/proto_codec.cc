@@ -57,7 +57,7 @@ protocol::GroupRetryPolicy policy_from_proto(const proto::GroupConfig& in) {
   return out;
 }
 
-// The tags and codes that RocketMQ's clients make of the same text, which need not be stored.
+// Derives the tags and codes from the text as RocketMQ's clients do, so they need not be stored.
 void derive_tags(protocol::SubscriptionData& data) {
   const auto built =
       protocol::build_subscription(data.topic, data.sub_string, data.expression_type);

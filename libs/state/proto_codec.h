@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Between the tables' values and their Protobuf forms. Private to libs/state. Pure functions.
+// Converts the tables' values to and from Protobuf. Private to libs/state. Pure functions.
 #pragma once
 
 #include <span>
@@ -39,7 +39,7 @@ void to_proto(const protocol::DataVersion& in, proto::DataVersion& out);
 protocol::DataVersion from_proto(const proto::DataVersion& in);
 
 void to_proto(const protocol::TopicConfig& in, proto::TopicConfig& out);
-// kCorrupt: no name or an unknown enum value.
+// Fails with kCorrupt for a missing name or an unknown enum value.
 Result<protocol::TopicConfig> from_proto(const proto::TopicConfig& in);
 
 void to_proto(const protocol::SubscriptionGroupConfig& in, proto::GroupConfig& out);
@@ -49,14 +49,14 @@ void to_proto(const LockedQueue& in, proto::LockedQueue& out);
 LockedQueue from_proto(const proto::LockedQueue& in);
 
 void to_proto(std::string_view group, const GroupSubscriptions& in, proto::GroupSubscriptions& out);
-// Without the group's name. kCorrupt: no name or an unknown enum value.
+// Omits the group's name. Fails with kCorrupt for a missing name or an unknown enum value.
 Result<GroupSubscriptions> from_proto(const proto::GroupSubscriptions& in);
 
 void to_proto(const OpenTransaction& in, proto::OpenTransaction& out);
 OpenTransaction from_proto(const proto::OpenTransaction& in);
 
 void to_proto(const PopStep& in, proto::PopStep& out);
-// kCorrupt: offsets that cannot be, or lists that are not parallel.
+// Fails with kCorrupt for impossible offsets, or for lists that are not parallel.
 Result<PopStep> from_proto(const proto::PopStep& in);
 
 void to_proto(const PopHeld& in, proto::PopWindow& out);
@@ -75,7 +75,7 @@ Result<Segment> from_proto(const proto::Segment& in);
 void to_proto(const protocol::Quota& in, proto::Quota& out);
 
 void to_proto(const access::User& in, proto::User& out);
-// kCorrupt: no name, or a rule for something that is no resource.
+// Fails with kCorrupt for a missing name, or for a rule with an invalid resource.
 Result<access::User> from_proto(const proto::User& in);
 void to_proto(const UserChange& in, proto::ChangeUser& out);
 Result<UserChange> from_proto(const proto::ChangeUser& in);
@@ -83,7 +83,7 @@ void to_proto(const RulesChange& in, proto::ChangeRules& out);
 Result<RulesChange> from_proto(const proto::ChangeRules& in);
 
 void to_proto(const protocol::SetMessageRequestMode& in, proto::RequestMode& out);
-// kCorrupt: no name or an unknown mode.
+// Fails with kCorrupt for a missing name or an unknown mode.
 Result<protocol::SetMessageRequestMode> from_proto(const proto::RequestMode& in);
 
 void to_proto(const SiteRetention& in, proto::SiteRetention& out);

@@ -88,7 +88,7 @@ class QueueTree {
   V* find(std::string_view group, std::string_view topic, std::int32_t queue_id) {
     return const_cast<V*>(std::as_const(*this).find(group, topic, queue_id));
   }
-  // Makes a default value when there is none.
+  // Inserts a default value if there is none.
   V& at(std::string_view group, std::string_view topic, std::int32_t queue_id) {
     Queues& queues = queues_of(group, topic);
     const auto [it, added] = queues.try_emplace(queue_id);
@@ -124,7 +124,7 @@ class QueueTree {
     groups_.erase(it);
     return true;
   }
-  // `topic` of every group.
+  // Erases `topic` from every group.
   bool erase_topic(std::string_view topic) {
     bool erased = false;
     for (auto it = groups_.begin(); it != groups_.end();) {
@@ -133,7 +133,7 @@ class QueueTree {
     }
     return erased;
   }
-  // These topics of every group. Each group costs as much as the shorter of the two lists.
+  // Erases these topics from every group. The cost per group is that of the shorter list.
   bool erase_topics(const TopicNames& names) {
     bool erased = false;
     for (auto it = groups_.begin(); it != groups_.end();) {
@@ -147,7 +147,7 @@ class QueueTree {
   void clear() { *this = QueueTree(); }
   bool empty() const { return groups_.empty(); }
 
-  // What as many offsets take as there are values.
+  // The memory use of the tree if each value were a consumer offset.
   const OffsetLoad& load() const { return load_; }
 
   // visit(group, topic, queues), in no particular order.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The quotas of a broker set, and who has created topics and groups under one, as committed.
-// Changed only by StateMachine; readers use it on the log shard.
+// The quotas of a broker set, and the users that created topics and groups under a quota, as
+// committed. Changed only by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ class QuotaTable {
     std::map<std::string, std::int64_t, std::less<>> counts;  // by user
   };
 
-  // The quota of this name, else that of its longest prefix, else the default. Null: none.
+  // Returns the quota of this name, else of its longest prefix, else the default, else null.
   const protocol::Quota* match(protocol::QuotaKind kind, std::string_view name) const;
   const Quotas& all(protocol::QuotaKind kind) const { return of(kind).quotas; }
   const Creators& creators(protocol::QuotaKind kind) const { return of(kind).creators; }

@@ -10,10 +10,11 @@
 namespace gantry::state {
 
 struct SiteRetention {
-  using Values = std::map<std::string, std::int64_t, std::less<>>;  // by key; higher keeps more
+  // by key; a higher value retains more
+  using Values = std::map<std::string, std::int64_t, std::less<>>;
 
   std::string origin{};  // of the broker set; empty if nothing is recorded
-  std::int64_t era = 0;  // in which it was recorded
+  std::int64_t era = 0;  // the era in which it was recorded
   Values values{};
   // The keys whose values come from an earlier primary, with this site's own value at the takeover.
   Values inherited{};

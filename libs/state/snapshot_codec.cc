@@ -14,7 +14,7 @@
 namespace gantry::state {
 namespace {
 
-// Encoding without a break calls StateMachine::while_encoding() after each such amount.
+// Uninterrupted encoding calls StateMachine::while_encoding() at this interval.
 constexpr std::chrono::microseconds kUnbrokenWork{1000};
 
 struct NameKeys {
@@ -203,7 +203,7 @@ void list_pops(const StateMachine& state, SectionList& list) {
                   });
 }
 
-// As a page of its own, which the section joins with others.
+// Encodes one lite topic as its own page, which the section merges with others.
 void lite_to_proto(const std::string& topic, const std::string& name, const LiteTopic& lite,
                    proto::Snapshot& out) {
   proto::LiteTopics& page = *out.add_lites();
@@ -399,7 +399,7 @@ const StateDigest& StateMachine::last_digest() const {
 }
 
 std::string StateMachine::serialize_snapshot() const {
-  // Two passes, because a string that grows needs twice its size while it moves.
+  // Two passes, because a growing string needs twice its size while it reallocates.
   std::size_t size = 0;
   write_snapshot([&](std::string_view bytes) { size += bytes.size(); });
   std::string body;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A snapshot on its way into its file. A small body stays in memory until commit(). A large one
-// goes into the temporary file piece by piece, so that a snapshot takes little memory beside the
-// state. One thread at a time. Format: docs/internals/formats/snapshot.md.
+// A snapshot that is being written. A small body stays in memory until commit(). A large one goes
+// into the temporary file piece by piece, so that a snapshot takes little memory beside the state.
+// One thread at a time. Format: docs/internals/formats/snapshot.md.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class SnapshotDraft {
   LogPosition position() const { return position_; }
   std::int64_t body_bytes() const { return body_.size(); }
 
-  // What comes before a body of this length and checksum in a file.
+  // Returns the file header for a body of this length and checksum.
   static std::string header(LogPosition position, std::int64_t body_bytes, std::uint32_t body_crc);
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/state: the header of a snapshot file, for those who write and read it.
+// Private to libs/state: the header of a snapshot file, shared by its writer and reader.
 #pragma once
 
 #include <cstddef>

@@ -33,7 +33,7 @@ struct Field {
   std::int64_t bytes = 0;  // with its tag
 };
 
-// The field that `head` begins with. Its value may go on after the end of `head`.
+// Parses the field at the start of `head`. Its value may extend beyond `head`.
 std::optional<Field> field_at(std::string_view head) {
   enum WireType : std::uint8_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 = 5 };
   google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(head.data()),
@@ -97,7 +97,7 @@ Result<void> StateMachine::load_snapshot(const io::Spool& body) {
     return make_error(ErrorCode::kUnsupported,
                       release_too_old("the state snapshot", in.feature_level(), supported_level_));
   }
-  // Into a new machine first, so that a bad snapshot changes nothing here.
+  // Load into a new machine first, so that a bad snapshot leaves this one unchanged.
   StateMachine loaded(supported_level_);
   loaded.applied_ = LogPosition(in.applied());
   proto::Snapshot lists;

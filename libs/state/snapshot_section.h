@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One list of a snapshot while it is being encoded, and the cursors over the tables. Sections that
-// are written one behind the other are one proto::Snapshot. Private to libs/state.
+// One list of a snapshot while it is being encoded, and the cursors over the tables. The
+// concatenated sections form one proto::Snapshot. Private to libs/state.
 #pragma once
 
 #include <cassert>
@@ -120,11 +120,11 @@ class StateEncoder::Section {
   void end_page(const Take& take);
 
   Table table_{};
-  std::unique_ptr<Rows> rows_;  // null: all rows are encoded
-  // While the table may have changed under `rows_`, this says where they go on: at a key, or at the
-  // end. No row before that needs to be kept.
+  std::unique_ptr<Rows> rows_;  // null once all rows are encoded
+  // Set while the table may have changed under `rows_`. It says where to resume: at a key, or at
+  // the end. No earlier row needs to be kept.
   std::optional<std::optional<OwnKey>> resume_at_;
-  std::map<OwnKey, std::string, std::less<>> kept_;  // empty bytes: there was no such row
+  std::map<OwnKey, std::string, std::less<>> kept_;  // empty bytes if the row did not exist
   std::deque<std::string> ahead_;
   proto::Snapshot part_, page_;  // a page holds the rows of many lite topics
   std::string bytes_;

@@ -29,7 +29,7 @@ std::optional<LogPosition> position_of(std::string_view name) {
   return LogPosition(position);
 }
 
-// The position in `header`, if that fits a body of this length and checksum.
+// Returns the position in `header`, if the header matches a body of this length and checksum.
 Result<LogPosition> check_header(std::string_view header, std::int64_t body_bytes,
                                  std::uint32_t body_crc) {
   if (header.size() < kHeaderBytes) {

@@ -32,7 +32,7 @@ class SnapshotStore {
     std::string reason;
   };
   struct LoadResult {
-    std::optional<Loaded> newest;  // nullopt: there is no valid snapshot
+    std::optional<Loaded> newest;  // nullopt if there is no valid snapshot
     std::vector<Damaged> damaged;  // newest first; report them
   };
 
@@ -47,15 +47,15 @@ class SnapshotStore {
   SnapshotDraft draft(LogPosition position) const;
   Result<void> save(SnapshotDraft draft);
 
-  // The log turned out to end at `position`, before the newest snapshot. The same as save(), and
-  // the snapshots above are deleted: they are of records that do not exist.
+  // For a log that ends at `position`, before the newest snapshot. Like save(), but also deletes
+  // the later snapshots, because they reflect records that do not exist.
   Result<void> restart_at(LogPosition position, const io::Spool& body);
 
-  // Newest valid snapshot and every damaged file met before it. Removes left-over temporary files.
-  // A missing directory is an empty one. Errors: kIo.
+  // Returns the newest valid snapshot and every corrupt file found before it. Removes leftover
+  // temporary files. A missing directory counts as empty. Errors: kIo.
   Result<LoadResult> load();
 
-  // As load(), but changes nothing: may run beside reads of durable_position().
+  // Like load(), but changes nothing, so it may run concurrently with durable_position().
   Result<LoadResult> read() const;
 
   // Position of the newest snapshot that save() or load() proved durable: the log may be deleted
@@ -63,7 +63,7 @@ class SnapshotStore {
   std::optional<LogPosition> durable_position() const { return durable_; }
 
   static std::string file_name(LogPosition position);
-  // The position and the body in a file.
+  // Returns the position and the body of a snapshot file.
   static Result<std::pair<LogPosition, std::string_view>> decode(std::string_view file);
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The topics that hold the messages of a light message queue, as up to three hashes in one word. A
-// collision only keeps the queue for longer, and a fourth topic makes them unknown. Plain value; it
-// is stored.
+// collision only retains the queue for longer. With a fourth topic, the set becomes unknown. Plain
+// value; it is stored.
 #pragma once
 
 #include <array>

@@ -75,7 +75,7 @@ class StateHasher {
  public:
   explicit StateHasher(const StateMachine& state) : encoder_(state, LogPosition(0)) {}
 
-  bool hash(WorkBudget& budget);  // true: digest() is complete
+  bool hash(WorkBudget& budget);  // returns true when digest() is complete
   std::uint64_t digest() const { return digest_; }
 
  private:

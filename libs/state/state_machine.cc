@@ -166,7 +166,7 @@ Result<void> StateMachine::apply_put_topics(LogPosition record_end, const proto:
   for (const proto::TopicConfig& in : command.put_topics().topics()) {
     configs.push_back(GANTRY_TRY(from_proto(in)));
   }
-  // Members that do not know of begins must have equal tables.
+  // Below this level, store 0, so that the tables equal those of members that lack this feature.
   const LogPosition made_at = feature_level_ >= kTopicBeginsLevel ? record_end : LogPosition(0);
   std::vector<std::string> changed;
   for (protocol::TopicConfig& config : configs) {
@@ -376,7 +376,7 @@ Result<void> StateMachine::apply_pop(const proto::Command& command) {
     if (!begin) continue;
     offsets_.consume_reset(group, topic, queue_id);
     offsets_.commit(group, topic, queue_id, *begin);
-    assert(offsets_.committed(group, topic, queue_id) == begin);  // or the window would be void
+    assert(offsets_.committed(group, topic, queue_id) == begin);  // or the window is invalid
   }
   bump(offsets_.mutable_version(), command);
   return {};
@@ -467,7 +467,7 @@ Result<void> StateMachine::apply_import(LogPosition record_end, const proto::Com
     return make_error(ErrorCode::kCorrupt,
                       fmt::format("import part {} of {}", body.part(), body.part_count()));
   }
-  // A part was lost (its append failed): the leader begins again, what follows here is void.
+  // A part is missing because its append failed. Ignore the rest; the leader restarts the import.
   if (body.part() != 0 && body.part() != import_next_part_) return {};
 
   std::vector<protocol::TopicConfig> topics;
@@ -535,7 +535,7 @@ void StateMachine::begin_import(const proto::Command& command) {
     lites_.raise_first_light_offset(LogPosition(INT64_MAX));
   lites_.clear();
   forks_ = {};
-  tier_ = {};  // its objects stay, and keep a new catalog from using their prefix
+  tier_ = {};  // the objects remain, and keep a new catalog from using their prefix
   lite_subscriptions_ = {};
   quotas_.clear_creators();
   request_modes_.modes.clear();
@@ -584,7 +584,7 @@ void StateMachine::apply_term_start(LogPosition record_end, const Epoch& epoch,
   applied_ = record_end;
   if (apache_from >= LogPosition(0) && apache_from < epoch.start) {
     epochs_.append(Epoch{epoch.term - 1, apache_from, kEpochApache});
-    clock_steps_.set_ahead_ms(0);  // Apache RocketMQ stores what the wall clock says
+    clock_steps_.set_ahead_ms(0);  // Apache RocketMQ uses the wall clock as store time
     timers_.stepped_ms_ = 0;
   }
   if (epochs_.append(epoch)) note_term({epoch.term, epoch.start, begun_ms, std::string(leader)});

@@ -270,7 +270,7 @@ class StateMachine {
   Result<void> load_progress(const proto::Snapshot& in);
   Result<void> load_pops(const proto::Snapshot& in);
   Result<void> load_lites(const proto::Snapshot& in);
-  bool load_lites(const proto::LiteTopics& page);  // false: the page is inconsistent
+  bool load_lites(const proto::LiteTopics& page);  // false if the page is inconsistent
   Result<void> load_users(const proto::Snapshot& in);
   Result<void> load_segments(const proto::Snapshot& in);
   template <class Call>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What each consumer group subscribes to, as committed, so that a member that has not heard of a
-// group's clients yet can filter their pulls. It says nothing about who is online. Changed only by
+// Each consumer group's subscriptions, as committed, so that a member can filter pulls before it
+// has had a heartbeat from the group. It does not say which clients are online. Changed only by
 // StateMachine; readers use it on the log shard.
 #pragma once
 
@@ -23,8 +23,8 @@ struct GroupSubscriptions {
   protocol::ConsumeType consume_type = protocol::ConsumeType::kPassively;
   protocol::MessageModel message_model = protocol::MessageModel::kClustering;
   Topics topics;
-  // For those of `topics` that the group consumes from the latest message on: the end of the log
-  // at its first heartbeat.
+  // For each of `topics` that the group consumes from the latest message on: the end of the log at
+  // the group's first heartbeat.
   std::map<std::string, LogPosition, std::less<>> starts{};
 
   std::optional<LogPosition> start_of(std::string_view topic) const {
@@ -42,14 +42,14 @@ class SubscriptionTable {
  public:
   using Groups = std::map<std::string, GroupSubscriptions, std::less<>>;
 
-  // nullptr: nothing is known of the group. Never without topics. Valid until the next change.
+  // Returns nullptr for an unknown group. A result always has topics. Valid until the next change.
   const GroupSubscriptions* find(std::string_view group) const;
   const Groups& all() const { return groups_; }
   std::size_t bytes() const { return bytes_; }  // see footprint.h
 
  private:
   friend class StateMachine;
-  // Replaces all that is known of the group; without topics, forgets it.
+  // Replaces the group's subscriptions. If `subscriptions` has no topics, deletes them.
   void put(std::string_view group, GroupSubscriptions subscriptions);
   void remove(std::string_view group);
   void forget_starts(std::span<const std::string> topics);

@@ -52,7 +52,7 @@ SystemTopics::SystemTopics(const SystemTopicOptions& options) {
     add(std::string(kAutoCreateTopic), options.default_topic_queue_nums, kPermTemplate);
   }
   add(std::string(kBenchmarkTopic), kBenchmarkQueues);
-  // The names stay reserved without the switch: it decides whether clients may create from them.
+  // The names are reserved even if the switch is off. It only lets clients use them as templates.
   add(cluster, kClusterTopicQueues,
       options.cluster_topic_enable ? kPermTemplate : protocol::kPermInherit);
   add(broker, 1, options.broker_topic_enable ? kPermTemplate : protocol::kPermInherit);
@@ -84,7 +84,7 @@ std::vector<std::string> SystemTopics::names() const {
 bool is_internal_topic(std::string_view topic) { return topic.starts_with(kInternalTopicPrefix); }
 
 bool is_forbidden_send_target(std::string_view topic) {
-  // RocketMQ takes messages for the timer topic, with which a client could forge timers.
+  // RocketMQ accepts sends to the timer topic, with which a client could forge timers.
   return is_internal_topic(topic) || topic == kTimerTopic ||
          std::find(kForbiddenSendTargets.begin(), kForbiddenSendTargets.end(), topic) !=
              kForbiddenSendTargets.end();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The topics and groups that every broker has, and which names clients may not use as they like.
+// The topics and groups that every broker has, and the names that are restricted for clients.
 // Immutable after construction; usable on every thread.
 #pragma once
 
@@ -14,8 +14,8 @@
 
 namespace gantry::state {
 
-// Topic of the command records. Neither queue nor index is built from it and no client may use it:
-// every request naming an internal topic is answered with code 16.
+// The topic of the command records. It has neither queue nor index, and no client may use it: every
+// request that names an internal topic is rejected with code 16.
 inline constexpr std::string_view kCommandTopic = "rmq_sys_GANTRY_LOG";
 // Topic of the recorded deliveries. It has a queue and index entries, as a user's topic does.
 inline constexpr std::string_view kHistoryTopic = "rmq_sys_GANTRY_HISTORY";
@@ -32,7 +32,7 @@ inline constexpr std::string_view kScheduleTopic = "SCHEDULE_TOPIC_XXXX";
 inline constexpr std::string_view kTraceTopic = "RMQ_SYS_TRACE_TOPIC";
 inline constexpr std::string_view kTransHalfTopic = "RMQ_SYS_TRANS_HALF_TOPIC";
 inline constexpr std::string_view kTransOpHalfTopic = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
-// Whose offsets say how far Apache RocketMQ's check service has come.
+// This group's offsets record the progress of Apache RocketMQ's transaction check service.
 inline constexpr std::string_view kTransactionGroup = "CID_RMQ_SYS_TRANS";
 inline constexpr std::string_view kTransCheckMaxTimeTopic = "TRANS_CHECK_MAX_TIME_TOPIC";
 inline constexpr std::string_view kTimerTopic = "rmq_sys_wheel_timer";
@@ -40,7 +40,7 @@ inline constexpr std::string_view kCheckpointTopic = "CHECKPOINT_TOPIC";
 inline constexpr std::string_view kSystemTopicPrefix = "rmq_sys_";
 inline constexpr std::string_view kSystemGroupPrefix = "CID_RMQ_SYS_";
 
-// Broker configuration that decides which of them exist; the names are RocketMQ's keys.
+// The broker settings that decide which system topics exist. The names are RocketMQ's keys.
 struct SystemTopicOptions {
   std::string broker_cluster_name;
   std::string broker_name;
@@ -59,8 +59,8 @@ class SystemTopics {
  public:
   explicit SystemTopics(const SystemTopicOptions& options);
 
-  // What a leader creates at the start of its term when missing. TBW102 is among them only with
-  // autoCreateTopicEnable; inherit_topic() refuses one that an earlier configuration left behind.
+  // The topics that a leader creates at the start of its term if they are missing. Includes TBW102
+  // only with autoCreateTopicEnable; inherit_topic() rejects one left by an earlier configuration.
   const std::vector<protocol::TopicConfig>& initial_topics() const { return topics_; }
   const std::vector<protocol::SubscriptionGroupConfig>& initial_groups() const { return groups_; }
 

@@ -107,7 +107,8 @@ void TopicTable::advance_start(std::string_view name, const TopicStart& to) {
 }
 
 Result<void> TopicTable::check_queue_end(std::int32_t queue_id, QueueOffset end) {
-  constexpr std::int64_t kEndMax = std::int64_t{1} << 56;  // its entry must have a place in a file
+  // its queue entry must be addressable in a file
+  constexpr std::int64_t kEndMax = std::int64_t{1} << 56;
   if (queue_id >= 0 && end.v > 0 && end.v < kEndMax) return {};
   return make_error(ErrorCode::kCorrupt, fmt::format("queue {} cannot end at {}", queue_id, end.v));
 }

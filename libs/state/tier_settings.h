@@ -25,12 +25,12 @@ struct TierSettings {
     spares_inherited = spares_inherited || other.spares_inherited;
   }
 
-  // As they are stored and sent. A later release may append numbers.
+  // The form in which the settings are stored and sent. A later release may append numbers.
   std::vector<std::int64_t> numbers() const {
     return {retention_hours, delete_after_s, erase_within_s, recovery_interval_s,
             spares_inherited ? 1 : 0};
   }
-  // nullopt: some are missing.
+  // Returns nullopt if there are too few numbers.
   static std::optional<TierSettings> of(std::span<const std::int64_t> numbers) {
     if (numbers.size() < 5) return std::nullopt;
     const auto seconds = [&](std::size_t i) {

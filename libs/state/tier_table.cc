@@ -81,7 +81,7 @@ void TierTable::replace(const TierChange& change, LogPosition record_end) {
   }
 }
 
-// No segment spans two log files, so the messages of those that are dropped are still local.
+// No segment spans two log files, so the dropped segments' messages are still on the local disk.
 void TierTable::restart_at(LogPosition end) {
   offloaded_end_ = std::min(offloaded_end_, end);
   while (!segments_.empty() && segments_.back().to > end) {

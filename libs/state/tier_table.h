@@ -16,7 +16,7 @@
 
 namespace gantry::state {
 
-// The messages of the log positions [from, to). It has at least one.
+// The messages in the log range [from, to). A segment has at least one message.
 struct Segment {
   std::string upload;  // the folder of its objects; never used twice
   LogPosition from, to;
@@ -36,9 +36,9 @@ struct TierGarbage {
 
 // A change whose conditions no longer hold has no effect.
 struct TierChange {
-  // The numbers are stored.
+  // The numeric values are stored.
   enum class Kind : std::uint8_t {
-    kEnable = 1,     // offloading begins at `position`; the first id, names[0], stays for ever
+    kEnable = 1,     // offloading begins at `position`; the first id, names[0], is permanent
     kDisable = 2,    // if there are no segments
     kOpen = 3,       // objects may appear under the uploads `names`
     kAdd = 4,        // if offloaded_end() is `position`; a segment without parts only advances it
@@ -63,11 +63,11 @@ class TierTable {
   const std::optional<TierSettings>& settings() const { return settings_; }
   // Every retained message before it is in a segment.
   LogPosition offloaded_end() const { return offloaded_end_; }
-  // Ascending. Ranges without a retained message have none.
+  // Sorted by position. A range without retained messages has no segment.
   const std::vector<Segment>& segments() const { return segments_; }
-  // Those that end behind `position`.
+  // Returns the segments that end after `position`.
   std::span<const Segment> segments_from(LogPosition position) const;
-  const Segment* segment_at(LogPosition position) const;  // null: none covers it
+  const Segment* segment_at(LogPosition position) const;  // null if no segment covers it
   const std::set<std::string>& open_uploads() const { return open_uploads_; }
   const std::vector<TierGarbage>& garbage() const { return garbage_; }  // the oldest first
 
@@ -77,7 +77,7 @@ class TierTable {
   void apply(const TierChange& change, LogPosition record_end);
   void add(const TierChange& change);
   void replace(const TierChange& change, LogPosition record_end);
-  // The positions from `end` on will have other records.
+  // Call when the log restarts at `end`, so that later positions will hold different records.
   void restart_at(LogPosition end);
 
   std::string id_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Progress of messages with a delivery time of their own (timers), as committed. They are delivered
-// in the order of their times, so one key says which have been: a timer that comes later is always
-// behind it. Changed only by StateMachine; readers use it on the log shard.
+// The delivery progress of timers (messages with their own delivery time), as committed. Timers
+// fire in order, and a new timer always sorts after the last one fired, so one watermark records
+// which have fired. Changed only by StateMachine; readers use it on the log shard.
 #pragma once
 
 #include <algorithm>
@@ -23,13 +23,13 @@ class TimerTable {
  public:
   bool operator==(const TimerTable&) const = default;
 
-  // The newest one that was delivered.
+  // The latest timer that was delivered.
   const TimerKey& delivered() const { return delivered_; }
-  // Those below have been written again, behind, before their log files are deleted.
+  // Timers below this position were relocated to the log's end, so that their files can be deleted.
   LogPosition moved_below() const { return moved_below_; }
-  // By how much store time was moved since there are timers: their times do not move with it.
+  // The sum of store time's steps since timers were enabled. Timers' times do not move with them.
   std::int64_t stepped_ms() const { return stepped_ms_; }
-  // Records in a store that was taken over, for which a later record of the same message stands.
+  // Records of an imported store that a later record of the same message supersedes.
   const std::set<TimerKey>& replaced() const { return replaced_; }
   bool waits(const TimerKey& timer) const {
     return timer > delivered_ && timer.position >= moved_below_ && !replaced_.contains(timer);
@@ -37,7 +37,7 @@ class TimerTable {
 
  private:
   friend class StateMachine;
-  // False, without effect: it has happened already.
+  // Returns false and does nothing if the timer was already delivered.
   bool deliver(const TimerKey& timer) {
     if (timer <= delivered_) return false;
     delivered_ = timer;

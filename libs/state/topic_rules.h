@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How topics come to be: from a template when a client sends to an unknown topic, and for a group's
-// retries and dead letters. Pure functions.
+// Builds the configs of automatically created topics: from a template when a client sends to an
+// unknown topic, and for a group's retries and dead letters. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,13 @@
 namespace gantry::state {
 
 struct InheritOptions {
-  std::int32_t default_topic_queue_nums = 4;  // what the request asks for
+  std::int32_t default_topic_queue_nums = 4;  // from the request
   std::int32_t topic_sys_flag = 0;
-  bool auto_create_topic_enable = true;  // broker configuration; false: TBW102 is no template
+  bool auto_create_topic_enable = true;  // broker setting; if false, TBW102 is not a template
 };
 
-// What a send to the unknown `topic` creates (auto-create). `topic_template` is the config of the
-// request's defaultTopic. Error kInvalidArgument when the template may not be inherited from.
+// Returns the config that a send to the unknown `topic` creates. `topic_template` is the config of
+// the request's defaultTopic. Fails with kInvalidArgument if it may not be used as a template.
 Result<protocol::TopicConfig> inherit_topic(const protocol::TopicConfig& topic_template,
                                             std::string_view topic, const InheritOptions& options);
 
@@ -27,9 +27,9 @@ protocol::TopicConfig make_retry_topic(std::string_view group, std::int32_t retr
                                        std::int32_t topic_sys_flag);
 protocol::TopicConfig make_dlq_topic(std::string_view group);
 
-// More queues than any topic needs on one broker, and few enough to list them in one answer.
+// More queues than any topic needs on one broker, and few enough to list in one response.
 inline constexpr std::int32_t kTopicQueuesMax = 10'000;
-// Error kInvalidArgument: `queues` is negative or more than that.
+// Fails with kInvalidArgument if `queues` is negative or above kTopicQueuesMax.
 Result<void> validate_queue_nums(std::int32_t queues);
 
 }  // namespace gantry::state

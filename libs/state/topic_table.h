@@ -32,17 +32,17 @@ class TopicTable {
  public:
   // nullptr when there is no such topic. Valid until the next change of the table.
   const protocol::TopicConfig* find(std::string_view name) const;
-  // Where the topic begins in the log: records of its name that end at or before this position are
-  // of an earlier topic, which was deleted, and belong into no queue. nullopt: there is no such
-  // topic, or it is older than kTopicBeginsLevel and nobody has told yet.
+  // Returns the topic's first log position. Records with its name that end at or before it belong
+  // to a deleted predecessor, and are in no queue. Returns nullopt if there is no such topic, or if
+  // it predates kTopicBeginsLevel and its position has not been set yet.
   std::optional<LogPosition> begin(std::string_view name) const;
   bool knows_all_begins() const { return begins_.size() == topics_.size(); }
-  // Where its queues ended when the log last had none of their messages, by queue id.
+  // By queue id, each queue's end offset when the log last had none of its messages.
   using QueueEnds = std::map<std::int32_t, QueueOffset>;
   const QueueEnds& queue_ends(std::string_view name) const;
   const StringMap<QueueEnds>& all_queue_ends() const { return queue_ends_; }
-  const TopicStart* start(std::string_view name) const;  // null: no message has expired
-  // No record before it is a retained message of the topic.
+  const TopicStart* start(std::string_view name) const;  // null if no message has expired
+  // The topic has no retained message before the returned position.
   LogPosition retained_from(std::string_view name) const;
 
   bool has_static_topics() const { return static_topics_ > 0; }
@@ -55,16 +55,16 @@ class TopicTable {
 
  private:
   friend class StateMachine;
-  // True when the table changed: putting an equal config is no change. A topic that was not there
-  // begins at `made_at`; 0: that is not known.
+  // Returns true if the table changed. Putting an equal config is not a change. A new topic begins
+  // at `made_at`, where 0 means unknown.
   bool put(protocol::TopicConfig config, LogPosition made_at = LogPosition(0));
-  // Without effect if there is no such topic or its begin is known.
+  // Does nothing if there is no such topic, or if its begin is already known.
   void set_begin(std::string_view name, LogPosition begin);
-  // Without effect if there is no such topic.
+  // Does nothing if there is no such topic.
   void set_queue_end(std::string_view name, std::int32_t queue_id, QueueOffset end);
   void advance_start(std::string_view name, const TopicStart& to);
   static Result<void> check_queue_end(std::int32_t queue_id, QueueOffset end);
-  // What follows `end` will be other records than before.
+  // Call when the log restarts at `end`, so that later positions will hold different records.
   void restart_at(LogPosition end);
   bool erase(std::string_view name);
   void clear();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Open transactions, and what committed records do to them.
+// Open transactions, and how committed records change them.
 #include "state/transaction_table.h"
 
 #include <utility>
@@ -96,7 +96,8 @@ StateMachine::StepResult StateMachine::apply_transaction_move(LogPosition record
   transactions_.remove(half);
   if (moved.former.size() >= kFormerPlacesMax) moved.former.erase(moved.former.begin() + 1);
   moved.former.push_back({moved.position, moved.queue_offset});
-  moved.born_ms = saturating_add(moved.born_ms, clock_steps_.since(moved.position));  // same age
+  // keep its age
+  moved.born_ms = saturating_add(moved.born_ms, clock_steps_.since(moved.position));
   moved.position = to.position;
   moved.queue_offset = to.queue_offset;
   return transactions_.put(std::move(moved)) ? StepResult::kApplied : StepResult::kDuplicate;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The transactions that wait for an outcome, as committed: one entry a half message, in the order
-// of the log, which is that of the half queue. Changed only by StateMachine; readers use it on the
+// The transactions that wait for an outcome, as committed: one entry per half message, in log
+// order, which is also the half queue's order. Changed only by StateMachine; readers use it on the
 // log shard.
 #pragma once
 
@@ -25,8 +25,8 @@ struct OpenTransaction {
   QueueOffset queue_offset;  // in RMQ_SYS_TRANS_HALF_TOPIC, queue 0
   std::int64_t born_ms = 0;
   std::string topic;              // where the message goes when it is committed
-  std::int64_t immunity_ms = -1;  // age below which it is not checked; -1: as configured
-  std::int32_t checks = 0;        // how often its producer was asked
+  std::int64_t immunity_ms = -1;  // not checked before this age; -1 uses the configured age
+  std::int32_t checks = 0;        // the number of transaction checks so far
   // Earlier records of the half message, by which producers may still name it: the first one, and
   // the latest few.
   std::vector<HalfPlace> former{};
@@ -40,15 +40,15 @@ class TransactionTable {
  public:
   // Here and below, `half` may be a former position.
   const OpenTransaction* find(LogPosition half) const;
-  // Where that half message is now; `half` itself if its transaction is not open.
+  // Returns the half message's current position, or `half` itself if its transaction is not open.
   LogPosition current(LogPosition half) const;
   const std::map<LogPosition, OpenTransaction>& all() const { return open_; }
-  // How many are open for each topic; none with 0.
+  // The number of open transactions by topic. Topics without any are omitted.
   const StringMap<std::uint64_t>& by_topic() const { return by_topic_; }
 
  private:
   friend class StateMachine;
-  // False, without effect: not behind all others, or a position or offset below 0.
+  // Returns false and does nothing unless `open` follows all others, with position and offset >= 0.
   bool put(OpenTransaction open);
   bool remove(LogPosition half);
   bool remove(QueueOffset half);

@@ -11,7 +11,7 @@
 namespace gantry::state {
 namespace {
 
-// Equal tables have equal bytes, so the rules have an order.
+// Rules are sorted, so that equal tables encode to equal bytes.
 auto key_of(const access::Rule& rule) { return std::pair(rule.by_default, rule.resource.text()); }
 
 void put_rule(std::vector<access::Rule>& rules, const access::Rule& rule) {

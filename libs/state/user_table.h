@@ -14,20 +14,20 @@
 
 namespace gantry::state {
 
-// What is not given stays as it is.
+// Fields that are not set stay unchanged.
 struct UserChange {
   std::string name;
   std::optional<std::string> password{};
   std::optional<bool> is_super{}, enabled{};
-  bool is_new = false;  // without effect if the user exists; otherwise, if it does not
+  bool is_new = false;  // if true, only creates a user; if false, only updates one
 };
 
-// Without effect for a user that does not exist.
+// Has no effect if the user does not exist.
 struct RulesChange {
   std::string user;
-  // Each replaces the one for the same resource.
+  // Each replaces the rule for the same resource.
   std::vector<access::Rule> put{};
-  // Or one goes, or all of them.
+  // Alternatively, removes one rule or all rules.
   struct Which {
     access::Resource resource;
     bool by_default = false;
@@ -48,7 +48,7 @@ class UserTable {
   std::size_t bytes() const { return bytes_; }  // see footprint.h
   std::size_t growth_by(const UserChange& change) const;
   std::size_t growth_by(const RulesChange& change) const;
-  // Another number after each change, for those who remember what they have found.
+  // Changes with every modification, so that callers can invalidate their caches.
   std::uint64_t version() const { return version_; }
 
  private:
@@ -57,7 +57,7 @@ class UserTable {
   void change(const RulesChange& change);
   void erase(std::string_view name);
   void put(access::User user);
-  // By a snapshot.
+  // Used when a snapshot is loaded.
   void replace(UserTable with) {
     users_ = std::move(with.users_);
     bytes_ = with.bytes_;
