@@ -69,7 +69,7 @@ Result<std::vector<AbsentSegment>> find_absent(bucket::Bucket& bucket, const std
     if (name.starts_with(erased_folder)) erased.insert(name.substr(name.rfind('_') + 1));
     const auto rewrite = name.starts_with(lineage + '/') ? marked_rewrite(name) : std::nullopt;
     if (!rewrite || sizes[rewrite->upload] != rewrite->stored_bytes) continue;
-    // Of several, the smallest is the latest.
+    // If a range has several rewrites, the smallest is the latest.
     state::Segment& known =
         rewrites.try_emplace({rewrite->from, rewrite->to}, *rewrite).first->second;
     if (rewrite->stored_bytes < known.stored_bytes) known = *rewrite;

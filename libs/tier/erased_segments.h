@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A full bucket must delete segments that the newest recovery point still lists. Empty marker
-// objects tell a restore what became of them (docs/internals/formats/segment.md#markers). All calls
-// block.
+// When the bucket is full, segments that the newest recovery point still lists must be deleted.
+// Empty marker objects record their fate for a restore (docs/internals/formats/segment.md#markers).
+// All calls block.
 #pragma once
 
 #include <optional>
@@ -12,12 +12,13 @@
 
 namespace gantry::tier {
 
-// `segment` has the retained messages of an earlier one.
+// Records that `segment` has the retained messages of an earlier segment.
 Result<void> mark_rewrite(bucket::Bucket& bucket, const state::Segment& segment);
-// The set `lineage` has deleted the upload on purpose.
+// Records that the set `lineage` has deleted the upload on purpose.
 Result<void> mark_erased(bucket::Bucket& bucket, const std::string& lineage,
                          const state::TierGarbage& garbage);
-// Of such a marker, by its name in the recovery folder: no later point needs it.
+// Returns the position in such a marker's name, which is relative to the recovery folder. No later
+// recovery point needs the marker.
 std::optional<LogPosition> erased_at(std::string_view name);
 
 struct AbsentSegment {
@@ -27,7 +28,7 @@ struct AbsentSegment {
 
   bool is_lost() const { return !rewrite && !was_erased; }
 };
-// Those segments of an earlier catalog of `lineage` that are no longer complete.
+// Returns the segments of an earlier catalog of `lineage` that are incomplete in the bucket.
 Result<std::vector<AbsentSegment>> find_absent(bucket::Bucket& bucket, const std::string& lineage,
                                                std::span<const state::Segment> segments);
 

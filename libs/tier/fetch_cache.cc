@@ -15,13 +15,13 @@ namespace {
 constexpr Logger kLog("tier");
 constexpr std::chrono::milliseconds kExpiryPeriod{250};
 constexpr std::int64_t kFailureKeptUs = 1'000'000, kErrorShownUs = 120'000'000;
-// A request that hangs is noticed before the downloads behind it give up.
+// A hanging request must be noticed before the downloads queued after it time out.
 constexpr std::chrono::milliseconds kRequestTimeMax = FetchCache::kWaitMax - 2 * kExpiryPeriod;
 constexpr std::int64_t kSlowRequestUs = 1'000'000;
 constexpr std::int64_t kTransferBytesMin = 4 << 20, kTransferBytesMax = 32 << 20;
 // The allocator maps larger buffers anew each time.
 constexpr std::int64_t kRequestBytesMax = 1'000'000;
-// A request covers so many unwanted bytes between two pieces; more if threads are scarce.
+// The largest gap between two pieces that one request covers. It is larger if threads are scarce.
 constexpr std::int64_t kGapBytes = 4 << 10, kGapBytesIfBusy = 128 << 10;
 constexpr std::size_t kPiecesPerRequest = 256, kQueuedAheadMax = 4096;
 
@@ -119,7 +119,7 @@ void FetchCache::start_soon() {
 }
 
 // With more queues than the cache has blocks, readers take turns instead of evicting each other's
-// blocks. A reader that waits alone has nobody to take turns with.
+// blocks. This does not apply if only one reader is waiting.
 bool FetchCache::has_capacity_for(const Piece& piece) const {
   return piece.record_bytes == 0 || (started_bytes_ == 0 && queued_[kBlock].size() == 1) ||
          store_.needed_bytes() + started_bytes_ + piece.record_bytes <=
@@ -233,7 +233,7 @@ void FetchCache::finish(const PieceKey& key, Result<Content> content) {
   for (Done& done : download.waiters) done(outcome);
 }
 
-// A download that has started goes on, so a slow bucket still serves the next attempt.
+// A started download continues, so that a slow bucket still serves the next attempt.
 void FetchCache::expire() {
   const std::int64_t now_us = clock_.steady_us();
   std::erase_if(failures_, [&](const auto& failure) { return failure.second.until_us < now_us; });
@@ -257,7 +257,7 @@ void FetchCache::expire() {
     if (now_us - download.asked_us < 1000 * kWaitMax.count() ||
         (download.started_us && !is_bucket_failing_))
       continue;
-    // The time in this queue says nothing about the bucket.
+    // A long wait in this queue does not mean that the bucket is failing.
     const Error error =
         is_bucket_failing_
             ? Error{ErrorCode::kTimeout, last_error_}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decoded pieces of segments, fetched by threads of their own. Requests for the same piece share
-// one download, and neighbouring pieces share one request to the bucket. Log shard only; never
-// waits for the bucket.
+// Caches decoded pieces of segments, which dedicated threads fetch. Requests for the same piece
+// share one download, and neighbouring pieces share one request to the bucket. Log shard only;
+// never waits for the bucket.
 #pragma once
 
 #include <array>
@@ -33,24 +33,24 @@ class FetchCache {
              std::size_t bytes_max);
   ~FetchCache();
 
-  // Null: fetch() it.
+  // Returns null if the piece is not cached. Then call fetch().
   std::shared_ptr<const Content> find(const Piece& piece) { return store_.use(piece); }
 
-  // `done` runs later. It fails with kBusy if other downloads have kept this one from starting for
-  // kWaitMax, and within the same time if the bucket fails. A piece that has just failed fails
-  // again at once.
+  // `done` runs later. It gets kBusy if other downloads have kept this one from starting for
+  // kWaitMax, and an error within the same time if the bucket fails. A piece that has just failed
+  // fails again at once.
   void fetch(const Piece& piece, Done done);
-  // Fetches a piece that will be read soon. False: that would displace blocks that are needed, or
-  // the bucket fails.
+  // Prefetches a piece that will be read soon. Returns false if that would evict needed blocks, or
+  // if the bucket is failing.
   bool read_ahead(const Piece& piece);
   bool is_fetching(const Piece& piece) const { return downloads_.contains(key_of(piece)); }
   ReadWindows& windows() { return windows_; }
-  // The block has been read to its end, so it is evicted first.
+  // Marks a block as fully read, so that it is evicted first.
   void release(const Piece& piece);
-  // False while the bucket or this piece is failing. Then it is tried in the background.
+  // Returns false while the bucket or this piece is failing, and then retries it in the background.
   bool is_worth_waiting_for(const Piece& piece);
 
-  // Of the last fetch, if it has failed in the last minutes; otherwise empty.
+  // The error of the last fetch if it failed in the last minutes; otherwise empty.
   const std::string& last_error() const { return last_error_; }
   void forget_error() {
     last_error_.clear();
@@ -66,7 +66,7 @@ class FetchCache {
     std::list<Download*>::iterator place{};  // in `queued_`, until it starts
     std::int64_t asked_us = 0;
     std::optional<std::int64_t> started_us{};
-    bool is_alone = false;  // it shares no request
+    bool is_alone = false;  // it does not share a request
     std::vector<Done> waiters{};
   };
   struct Failure {
@@ -97,14 +97,14 @@ class FetchCache {
   std::array<std::list<Download*>, kAhead + 1> queued_;
   std::map<PieceKey, Failure> failures_;
   std::size_t asked_bytes_ = 0,
-              started_bytes_ = 0;  // of the records of all downloads; of started ones
-  // Of the running requests. The limit adapts, so that they do not time out on a slow link.
+              started_bytes_ = 0;  // record bytes of all and of started downloads
+  // The bytes in flight. Their limit adapts, so that requests do not time out on a slow link.
   std::int64_t transfer_bytes_ = 0, transfer_bytes_max_;
   bool is_start_posted_ = false;
   std::string last_error_;
   std::int64_t last_error_us_ = 0;
   bool is_bucket_failing_ = false;
-  std::unique_ptr<runtime::Timer> timer_;  // from the first fetch on
+  std::unique_ptr<runtime::Timer> timer_;  // created at the first fetch
   Lifetime lifetime_;
   std::vector<runtime::TaskRunner*> idle_;
   std::vector<std::unique_ptr<runtime::TaskRunner>> threads_;

@@ -33,7 +33,7 @@ Result<std::vector<std::string>> lineages_with_heartbeat(bucket::Bucket& bucket)
   return lineages;
 }
 
-// Releases before feature level 16 write no heartbeat, so their newest recovery point stands in.
+// Releases before feature level 16 write no heartbeat, so use their newest recovery point instead.
 Result<std::string> sign_of_life(bucket::Bucket& bucket, const std::string& lineage) {
   const auto beat = bucket.get(alive_object(lineage));
   if (!beat && beat.error().code != ErrorCode::kNotFound) return std::unexpected(beat.error());
@@ -55,7 +55,7 @@ Result<void> Heartbeat::look_for_twin(bucket::Bucket& bucket, const std::string&
   return {};
 }
 
-// The silence of others counts only while this set's own writes succeed.
+// Other sets' missing heartbeats count only while this set's own writes succeed.
 Result<void> Heartbeat::write(bucket::Bucket& bucket, const std::string& own, const Time& now) {
   auto written =
       bucket.put(alive_object(own), fmt::format("{} {} {}\n", lease_ms(now), writer_, ++beats_));
@@ -79,7 +79,7 @@ Result<std::vector<std::string>> Heartbeat::running(bucket::Bucket& bucket,
   return found;
 }
 
-// Another copy of the owner counts too, because it may be the one that has really replaced it.
+// Also waits for other copies of the owner, because one of them may be its real replacement.
 Result<void> Heartbeat::take_over(bucket::Bucket& bucket, const Claim& claim,
                                   const std::string& owner, const Time& now,
                                   DeletionRights& rights) {
@@ -132,7 +132,7 @@ Result<DeletionRights> Heartbeat::beat(bucket::Bucket& bucket, const Claim& clai
   const auto standing = GANTRY_TRY(find_standing(bucket, claim));
   GANTRY_TRY(look_for_twin(bucket, claim.lineages.back(), now));
   DeletionRights rights;
-  // A full bucket refuses writes, and only deletions help.
+  // A full bucket rejects writes. Report the error and continue, because only deletions free space.
   const auto report = [&](const Result<void>& done) {
     if (!done) rights.error = numbered(Cause::kBucketFails, done.error().message);
   };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows in the bucket that a broker set is alive, and takes the prefix over when all other sets
-// have stopped doing so. It compares no clocks: a set has stopped when its object has not changed
+// Writes a broker set's heartbeat to the bucket, and takes the prefix over when all other sets'
+// heartbeats have stopped. It compares no clocks: a set has stopped when its object has not changed
 // for the lease that the object states. For one term of a leader. Blocks; one thread at a time.
 #pragma once
 
@@ -11,15 +11,16 @@
 namespace gantry::tier {
 
 struct DeletionRights {
-  bool own = false;                                // the uploads of this lineage
-  std::optional<std::int64_t> inherited_since_ms;  // those of earlier ones, since the takeover
-  std::string remark;                              // why not the latter
+  bool own = false;  // for the uploads of this lineage
+  // for earlier lineages' uploads; the takeover time
+  std::optional<std::int64_t> inherited_since_ms;
+  std::string remark;  // why inherited uploads may not be deleted
   std::string error;
 };
 
 class Heartbeat {
  public:
-  // `writer` is unique.
+  // `writer` must be unique.
   explicit Heartbeat(std::string writer) : writer_(std::move(writer)) {}
 
   struct Time {
@@ -36,7 +37,7 @@ class Heartbeat {
   };
   Result<void> look_for_twin(bucket::Bucket& bucket, const std::string& own, const Time& now);
   Result<void> write(bucket::Bucket& bucket, const std::string& own, const Time& now);
-  // Those of `lineages` that may still be running.
+  // Returns the `lineages` that may still be running.
   Result<std::vector<std::string>> running(bucket::Bucket& bucket,
                                            const std::vector<std::string>& lineages,
                                            const Time& now);
@@ -49,8 +50,8 @@ class Heartbeat {
   std::int64_t beats_ = 0;
   std::optional<std::int64_t> written_ms_;
   std::map<std::string, Seen> seen_;  // by lineage
-  // Another process has overwritten this lineage's object. Once may be a former leader's late
-  // write.
+  // How often another process has overwritten this lineage's object. A single overwrite may be a
+  // former leader's late write.
   int overwrites_ = 0;
   std::int64_t twin_until_ms_ = 0;
 };

@@ -10,11 +10,11 @@
 
 namespace gantry::tier {
 
-// The same for the 64 offsets between two places of state::LiteTopic.
+// Returns the search key, which the 64 offsets between two places of state::LiteTopic share.
 std::int64_t light_queue_key(std::string_view queue, QueueOffset offset);
 
-// The newest message in [from, below) that has the key of `offset`. It lowers `below` past what it
-// has searched, so that a repeated call gets further although the cache has evicted those pages.
+// Finds the newest message in [from, below) that has the key of `offset`. Lowers `below` past the
+// searched range, so that a repeated call makes progress even if the cache has evicted those pages.
 Found<std::optional<state::LiteTopic::Place>> find_light_message(OffloadedMessages& offloaded,
                                                                  std::string_view queue,
                                                                  QueueOffset offset,

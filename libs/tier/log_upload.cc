@@ -13,7 +13,7 @@
 namespace gantry::tier {
 namespace {
 
-// The first queues that are met keep their file open, and read more entries at a time.
+// The first queues encountered keep their file open, and read more entries at a time.
 constexpr std::size_t kOpenQueuesMax = 16, kEntriesIfOpen = 2048, kEntriesIfClosed = 32;
 
 class LogUploader {
@@ -50,7 +50,7 @@ class LogUploader {
   struct Cursor {
     SegmentBuilder::Queue* target = nullptr;
     bool stays_open = false;
-    QueueOffset first;                                          // of `entries`
+    QueueOffset first;                                          // the offset of entries[0]
     std::vector<std::pair<LogPosition, std::int32_t>> entries;  // with their sizes
   };
 
@@ -72,7 +72,7 @@ class LogUploader {
            std::pair(record.position, static_cast<std::int32_t>(record.total_size));
   }
 
-  // For a record that its queue does not list: either consumers never saw it, or the queue is
+  // Decides for a record that its queue lacks: either consumers never saw it, or the queue is
   // corrupt.
   bool is_message(index::QueueView& view, const Cursor& cursor,
                   const protocol::RecordView& record) const {
@@ -107,8 +107,8 @@ class LogUploader {
     return builder_.add(*cursor.target, record);
   }
 
-  // Of the queues without a message here, so that a binary search over segments finds an offset.
-  // A wrong end would hide messages in other segments.
+  // Records the ends of the queues that have no message in this segment, so that a binary search
+  // over segments finds an offset. A wrong end would hide messages in other segments.
   Result<void> add_queue_ends(LogPosition to) {
     Result<void> outcome;
     for (auto& [name, topic] : job_.topics) {

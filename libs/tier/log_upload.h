@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns a committed range of one log file into a segment. The log decides what is a message: a
-// corrupt consume queue hides none. Blocks; for a thread of its own.
+// Turns a committed range of one log file into a segment. The log decides which records are
+// messages, so a corrupt consume queue hides none. Blocks; run it on its own thread.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ namespace gantry::tier {
 
 // Gathered on the log shard, when the file of `from` is complete and applied.
 struct LogUpload {
-  replog::CommittedLog log;  // all of it, to verify queue entries
+  replog::CommittedLog log;  // the whole log, to verify queue entries
   LogPosition from;
   std::vector<replog::DamagedRange> accepted_losses;
   std::set<LogPosition> repeated;  // see QueueStore::repeated()
@@ -28,9 +28,9 @@ struct LogUpload {
     LogPosition retained_from;
     std::map<std::int32_t, index::QueueView> queues;
   };
-  StringMap<Topic> topics{};  // the messages of others are left out
+  StringMap<Topic> topics{};  // messages of other topics are omitted
   std::string upload{};
-  std::optional<LogPosition> to{};  // of a segment that it replaces
+  std::optional<LogPosition> to{};  // the end of the segment that it replaces, if any
 };
 
 struct FoundDamage {
@@ -38,8 +38,8 @@ struct FoundDamage {
   std::map<std::pair<std::string, std::int32_t>, index::OffsetRange> queues;
 };
 
-// The segment ends with the file, or earlier if its indexes would need more memory. It fails with
-// Cause::kDamagedLog if `damage` must be repaired first. Success may also have found some.
+// The segment ends with the file, or earlier if its indexes would need more memory. Fails with
+// Cause::kDamagedLog if `damage` must be repaired first. `damage` may also be set on success.
 Result<state::Segment> upload_log(bucket::Bucket& bucket, LogUpload job, FoundDamage& damage,
                                   const std::stop_token& stop);
 

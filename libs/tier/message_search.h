@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One query of the history by key or by tag, from the newest message to the oldest. It keeps its
+// One search of offloaded messages by key or by tag, from the newest to the oldest. It keeps its
 // progress while pieces are fetched. Log shard only.
 #pragma once
 
@@ -12,7 +12,7 @@ struct MessageQuery {
   std::string word;
   bool is_tag = false;  // otherwise a key
   std::size_t max = 0;
-  std::int64_t begin_ms = 0, end_ms = 0;  // store time, both included
+  std::int64_t begin_ms = 0, end_ms = 0;  // store time, inclusive
   LogPosition below;
 };
 
@@ -25,9 +25,9 @@ class MessageSearch {
   // Call it again after each fetch, until it succeeds.
   Found<void> advance(OffloadedMessages& offloaded);
 
-  // The newest first. A key may only have the same hash, as in the local index.
+  // Newest first. As in the local index, a result may match only the key's hash.
   const std::vector<LogPosition>& positions() const { return positions_; }
-  // It has reached one of the limits above, so there may be older matches.
+  // Whether the search reached one of the limits above, so that there may be older matches.
   bool is_cut_short() const { return is_cut_short_; }
 
  private:
@@ -37,7 +37,7 @@ class MessageSearch {
 
   MessageQuery query_;  // `below` moves down with the search
   std::vector<LogPosition> positions_;
-  // In a search by tag, the matches in the blocks that have been read of the current segment.
+  // For a search by tag: the matches so far in the current segment's blocks.
   std::vector<LogPosition> candidates_;
   LogPosition blocks_below_{INT64_MAX};
   int segments_ = 0, blocks_ = 0;

@@ -15,7 +15,7 @@ using QueueKey = std::pair<std::string_view, std::int64_t>;
 QueueKey key_of_fence(const Fence& fence) { return {fence.topic, fence.key}; }
 QueueKey key_of_queue(const QueueBlocks& queue) { return {queue.topic, queue.queue_id}; }
 
-// The last page that begins at or before `key`; null: there is none.
+// Returns the last page that begins at or before `key`, or null if there is none.
 const Fence* page_for(const std::vector<Fence>& fences, const auto& key, auto projection) {
   const auto behind = std::ranges::upper_bound(fences, key, {}, projection);
   return behind == fences.begin() ? nullptr : &*std::prev(behind);
@@ -24,7 +24,7 @@ const Fence* page_for(const std::vector<Fence>& fences, const auto& key, auto pr
 }  // namespace
 
 std::span<const state::Segment> OffloadedMessages::segments_of(std::string_view topic) const {
-  // Earlier ones may list a deleted topic of the same name.
+  // Earlier segments may list a deleted topic of the same name.
   return state_.tier().segments_from(state_.topics().retained_from(topic));
 }
 
@@ -70,15 +70,15 @@ Found<std::vector<OffloadedMessages::QueuePointer>> OffloadedMessages::queues_of
   return queues;
 }
 
-// An offset lies in the first segment in which its queue ends behind it.
+// An offset is in the first segment in which its queue ends after it.
 Found<OffloadedMessages::Located> OffloadedMessages::locate(std::string_view topic,
                                                             std::int32_t queue_id,
                                                             QueueOffset offset) {
   Located found;
   hints_.resize(kHints);
   LogPosition& hint = hints_[(crc32(topic) + static_cast<std::uint32_t>(queue_id)) % kHints];
-  // A replay goes on in the same segment or the next. Trying these first spares it the index pages
-  // of distant segments.
+  // A replay continues in the same segment or the next. Trying these first avoids fetching the
+  // index pages of distant segments.
   int guesses = 2;
   for (std::span<const state::Segment> rest = segments_of(topic); !rest.empty();) {
     const auto guess = static_cast<std::size_t>(
@@ -156,7 +156,7 @@ std::size_t OffloadedMessages::read_ahead(std::string_view topic, std::int32_t q
   return covered.bytes;
 }
 
-// The block's last message fits.
+// Requires that the block's last message satisfies `fits`.
 Found<std::optional<MessagePlace>> OffloadedMessages::first_in(
     const state::Segment& segment, const Block& block,
     const std::function<bool(const MessagePlace&)>& fits) {
@@ -203,7 +203,7 @@ Found<std::optional<MessagePlace>> OffloadedMessages::first_past(std::string_vie
       segments, [&](const state::Segment& s) { return !is_past(s.to - 1, s.last_ms); });
   if (segment == segments.end()) return std::nullopt;
   const auto queue = GANTRY_TRY(queue_in(*segment, topic, queue_id));
-  if (queue == nullptr) {  // it has no retained message up to there
+  if (queue == nullptr) {  // the queue has no retained message up to this segment
     const state::TopicStart* const start = state_.topics().start(topic);
     return message_from(topic, queue_id,
                         start == nullptr ? QueueOffset(0) : start->offset(queue_id));

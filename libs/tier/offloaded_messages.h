@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds offloaded messages. Each call answers from the cache, or says which piece has to be fetched
-// before it is repeated. Whether a message has expired is for the caller to check. Log shard only.
+// Finds offloaded messages. Each call returns either a result from the cache, or the piece that
+// must be fetched before a retry. The caller checks whether a message has expired. Log shard only.
 #pragma once
 
 #include <expected>
@@ -17,7 +17,7 @@ using Found = std::expected<T, Piece>;
 
 // A message and the block that holds it.
 struct StoredRecord {
-  std::shared_ptr<const Records> block;  // null: there is no such message
+  std::shared_ptr<const Records> block;  // null if there is no such message
   std::size_t index = 0;
 
   const Records::Entry& entry() const { return block->entries[index]; }
@@ -35,30 +35,30 @@ class OffloadedMessages {
   FetchCache& cache() { return cache_; }
   const state::StateMachine& state() const { return state_; }
 
-  // For a consumer: where to go on from `offset`, in blocks that may have one of the tags.
+  // Where a consumer continues from `offset`. Blocks that cannot have one of the tags are skipped.
   struct Next {
-    QueueOffset offset;   // nothing is wanted before it; INT64_MAX: nor in the rest of the history
-    StoredRecord record;  // at that offset; none: ask again from there
+    QueueOffset offset;   // no earlier message matches; INT64_MAX if no offloaded one does
+    StoredRecord record;  // the record at `offset`; if it is empty, call again from there
     Piece piece{};        // of its block
   };
   Found<Next> next(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                    std::int64_t tag_bits);
   // Fetches the blocks that next() will need from `offset` on, and the index pages that lead to
-  // them. Returns the size of these blocks: 0 if an index page has to arrive first, or the cache is
+  // them. Returns the size of these blocks, or 0 if an index page must arrive first or the cache is
   // full.
   std::size_t read_ahead(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
                          std::int64_t tag_bits, ReadWindow window);
 
-  // The first message at or behind `offset`.
+  // Finds the first message at or after `offset`.
   Found<std::optional<MessagePlace>> message_from(std::string_view topic, std::int32_t queue_id,
                                                   QueueOffset offset);
-  // A store time at or before that of the message at `offset`, from what is in memory.
+  // Returns a lower bound of the store time of the message at `offset`, using only data in memory.
   std::optional<std::int64_t> estimate_store_ms(std::string_view topic, std::int32_t queue_id,
                                                 QueueOffset offset);
   Found<std::optional<MessagePlace>> first_past(std::string_view topic, std::int32_t queue_id,
                                                 const IsPast& is_past);
   Found<StoredRecord> record_at(LogPosition position);
-  // The newest one in [from, below) that the key pages of the segment list under `hash`.
+  // Finds the newest record in [from, below) that the segment's key pages list under `hash`.
   Found<StoredRecord> last_with_key(const state::Segment& segment, std::int64_t hash,
                                     LogPosition from, LogPosition below);
 
@@ -74,9 +74,9 @@ class OffloadedMessages {
 
  private:
   struct Located {
-    const state::Segment* segment = nullptr;  // null: the history ends before the offset
+    const state::Segment* segment = nullptr;  // null if the offset is not offloaded
     QueuePointer queue{};
-    std::span<const Block> blocks{};  // of the queue, from the first that reaches the offset
+    std::span<const Block> blocks{};  // the queue's blocks, from the first that reaches the offset
   };
   std::span<const state::Segment> segments_of(std::string_view topic) const;
   Found<QueuePointer> queue_in(const state::Segment& segment, std::string_view topic,
@@ -89,7 +89,7 @@ class OffloadedMessages {
 
   const state::StateMachine& state_;
   FetchCache& cache_;
-  // By a hash of the queue, where the segment begins in which locate() has last ended.
+  // By a hash of the queue: the start of the segment that locate() last found.
   std::vector<LogPosition> hints_;
 };
 

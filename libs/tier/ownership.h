@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which broker set may delete the objects under a prefix. A restored or recovered set is a new
-// lineage, and inherits the objects of the earlier ones
+// Decides which broker set may delete the objects under a prefix. A restored or recovered set is a
+// new lineage, and inherits the objects of the earlier ones
 // (docs/internals/adr/0048-deletions-in-the-bucket.md). All calls block. Any thread.
 #pragma once
 
@@ -16,19 +16,19 @@ struct Claim {
   std::string own_upload{};             // of its newest segment, unless that is inherited
 };
 
-// The lineage that owns the prefix. kNotFound: none does.
+// Returns the lineage that owns the prefix, or kNotFound if none does.
 Result<std::string> read_owner(bucket::Bucket& bucket);
 Result<void> write_owner(bucket::Bucket& bucket, const std::string& lineage);
 
 struct Takeover {
   std::int64_t at_ms = 0;
-  std::vector<std::string> former;  // lineages, the oldest first; empty: none is recorded
+  std::vector<std::string> former;  // lineages, the oldest first; empty if none is recorded
 
   static Result<Takeover> read(bucket::Bucket& bucket, const std::string& lineage);
   Result<void> write(bucket::Bucket& bucket, const std::string& lineage) const;
 };
 
-// kConflict: `owner` is an unrelated set.
+// Fails with kConflict if `owner` is an unrelated set.
 Result<lineage::Relation> relate_to_owner(bucket::Bucket& bucket, const Claim& claim,
                                           const std::string& owner);
 
@@ -43,10 +43,10 @@ struct Standing {
 
   Result<void> check_may_write() const;
 };
-// A set without segments becomes the owner of a prefix that has none. kConflict: the prefix is that
-// of an unrelated set.
+// A set without segments becomes the owner of an unowned prefix. Fails with kConflict if the prefix
+// belongs to an unrelated set.
 Result<Standing> find_standing(bucket::Bucket& bucket, const Claim& claim);
-// The same for a set that is about to write. True: it is the owner.
+// The same for a set that is about to write. Returns true if the set is the owner.
 Result<bool> claim_prefix(bucket::Bucket& bucket, const Claim& claim);
 
 }  // namespace gantry::tier

@@ -17,12 +17,12 @@ class ParallelPuts {
   // The destructor waits for the uploads that have begun.
   explicit ParallelPuts(bucket::Bucket& bucket) : bucket_(bucket) {}
 
-  // An empty string with this capacity. The thread keeps up to kThreads + 1 of them for its next
-  // uploads, because the page faults of new memory cost more than filling it.
+  // Returns an empty string with this capacity. The thread keeps up to kThreads + 1 of them for
+  // later uploads, because the page faults of new memory cost more than filling it.
   std::string buffer(std::size_t bytes);
   // Waits while kThreads uploads are running. An error may be that of an earlier object.
   Result<void> put(std::string name, std::string bytes);
-  // Afterwards all objects are durable.
+  // On success, all objects are durable.
   Result<void> finish();
 
  private:

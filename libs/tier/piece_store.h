@@ -18,20 +18,20 @@ inline PieceKey key_of(const Piece& piece) { return {piece.object, piece.extent.
 
 class PieceStore {
  public:
-  // A quarter is for index pages, so that blocks cannot displace the pages that lead to them.
+  // A quarter of the memory is for index pages, so that blocks cannot evict their own index.
   PieceStore(const Clock& clock, std::size_t bytes_max) : clock_(clock), bytes_max_(bytes_max) {}
 
   bool contains(const PieceKey& key) const { return entries_.contains(key); }
-  std::shared_ptr<const Content> use(const Piece& piece);  // null: it is not here
-  // The piece must not be here yet.
+  std::shared_ptr<const Content> use(const Piece& piece);  // null if it is not stored
+  // The piece must not be stored yet.
   void insert(const Piece& piece, Content content, bool is_ahead);
-  // The block has been read to its end.
+  // Marks a block as fully read.
   void release(const Piece& piece);
-  // Blocks whose readers have stayed away no longer count as needed.
+  // Stops counting blocks as needed if their readers have been idle.
   void age();
 
   std::size_t block_bytes_max() const { return bytes_max_ - bytes_max_ / 4; }
-  // Of the blocks that are being read, or were read ahead.
+  // The size of the blocks that are being read, or were read ahead.
   std::size_t needed_bytes() const { return lists_[kAhead].bytes + lists_[kInUse].bytes; }
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far to read ahead for each consumer. A window doubles with each block that its reader
-// finishes, so that a look at one message downloads little. All readers share a budget. One thread.
+// Decides how far to read ahead for each consumer. A window doubles with each block that its reader
+// finishes, so that reading one message downloads little. All readers share a budget. One thread.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ class ReadWindows {
 
   std::size_t share() const { return bytes_ / std::max<std::size_t>(readers_.size(), 1); }
 
-  // `reader`: a hash of the group and of what it reads.
+  // `reader` is a hash of the group and of what it reads.
   ReadWindow note_read(std::uint64_t reader, bool has_finished_block) {
     if (readers_.size() == kReadersMax && !readers_.contains(reader)) return {};
     Reader& known = readers_[reader];

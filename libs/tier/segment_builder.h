@@ -24,17 +24,17 @@ class SegmentBuilder {
   // `memory_bytes`: half for the indexes, and about half for buffered records and parts.
   SegmentBuilder(bucket::Bucket& bucket, std::string upload, std::size_t memory_bytes);
 
-  // Creates it if needed. Each queue that has history must have its `stored.end` set.
+  // Creates the queue if needed. Each queue with offloaded messages must have `stored.end` set.
   Queue& queue(std::string_view topic, std::int64_t queue_id);
   // The offsets and positions of each queue must ascend.
   Result<void> add(Queue& queue, const protocol::RecordView& record);
-  // The indexes have used their memory, so the segment should end.
+  // Whether the indexes have used up their memory, so that the segment should end.
   bool is_full() const;
-  // Writes nothing if there is no message: then the segment has no parts.
+  // If there is no message, writes nothing and returns a segment without parts.
   Result<state::Segment> finish(LogPosition from, LogPosition to);
 
  private:
-  // After a block that has hardly shrunk, so many bytes of its topic get a cheaper compression.
+  // After a block that compressed poorly, its topic's next `bytes` get a cheaper compression.
   struct Shortcut {
     Compression compression = Compression::kNormal;
     std::int64_t bytes = 0;

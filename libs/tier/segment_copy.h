@@ -14,7 +14,7 @@ namespace gantry::tier {
 using ReadRange = std::function<Result<std::string>(const std::string& object, std::int64_t at,
                                                     std::int64_t bytes)>;
 
-// Into the folder `upload` of `to`. The index is written last.
+// Copies into the folder `upload` of `to`. The index is written last.
 Result<void> copy_segment(const ReadRange& read, const state::Segment& segment, bucket::Bucket& to,
                           const std::string& upload);
 

@@ -58,7 +58,7 @@ struct Decoder {
   void length(auto& sequence) {
     std::int64_t size = 0;
     number(size);
-    if (size < 0 || size > std::ssize(in)) return fail();  // each element takes a byte
+    if (size < 0 || size > std::ssize(in)) return fail();  // each element takes at least a byte
     sequence.resize(static_cast<std::size_t>(size));
   }
   void text(std::string& value) {

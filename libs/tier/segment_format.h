@@ -15,7 +15,7 @@
 
 namespace gantry::tier {
 
-// Every object begins with it. The last byte is the format's version.
+// Every object begins with this header. The last byte is the format's version.
 inline constexpr std::string_view kObjectHeader = "GTYSEG\n1";
 
 // A compressed piece of an object.
@@ -41,7 +41,7 @@ struct Block {
 struct QueueBlocks {
   std::string topic;
   std::int64_t queue_id = 0;
-  QueueOffset end;  // at the end of the segment, also if it has no block here
+  QueueOffset end;  // as of the segment's end, even if the queue has no block in it
   std::vector<Block> blocks;
 };
 
@@ -89,7 +89,7 @@ struct Records {
 
 using Content = std::variant<Root, DirectoryPage, PairPage, Records>;
 
-// Where a piece is, and what it must be.
+// The location of a piece, and its expected content.
 struct Piece {
   enum class Kind : std::uint8_t { kRoot, kDirectory, kPairs, kRecords };  // as in Content
   std::string object;
@@ -111,13 +111,13 @@ std::string encode(const DirectoryPage& page);
 std::string encode(const PairPage& page);
 // zstd's levels. kLight finds repeated headers, but does no entropy coding. kNone only frames.
 enum class Compression : std::int8_t { kNormal = 1, kLight = -4, kNone = 0 };
-// Compresses records or an encoded page to the end of `object`.
+// Compresses records or an encoded page, and appends the result to `object`.
 Extent append_piece(std::string& object, std::string_view plain,
                     Compression compression = Compression::kNormal);
 
-// kCorrupt, with the name of the object.
+// Fails with kCorrupt, which names the object.
 Result<Content> decode_piece(const Piece& piece, std::string_view stored);
-// The same after decompression.
+// The same for bytes that are already decompressed.
 Result<Content> decode_plain(Piece::Kind kind, std::string plain);
 std::size_t memory_of(const Content& content);
 

@@ -30,7 +30,7 @@ struct QueueBlock {
   const Block* block;
 };
 
-// In the order in which they were written, which keeps the order of each queue.
+// Reads the blocks in the order in which they were written, which keeps each queue in order.
 Result<void> read_blocks(
     bucket::Bucket& bucket, const state::Segment& segment, std::vector<QueueBlock> blocks,
     const std::function<Result<void>(const QueueBlocks&, const Records&)>& take) {

@@ -15,14 +15,14 @@ namespace gantry::tier {
 // A missing object is kCorrupt, and never kNotFound: the catalog says that it exists.
 Result<std::string> download(bucket::Bucket& bucket, const std::string& object, std::int64_t at,
                              std::int64_t bytes);
-// The same, decoded.
+// Downloads and decodes one piece.
 Result<Content> read_piece(bucket::Bucket& bucket, const Piece& piece);
 // The same with one request for several pieces of an object, which are sorted by their offsets.
 using Contents = std::vector<Result<Content>>;
 Result<Contents> read_pieces(bucket::Bucket& bucket, std::span<const Piece> pieces);
 
-// By topic, the position from which its messages are retained. Other topics have been deleted. It
-// applies only to segments that were in the catalog when it was made.
+// By topic, the position from which its messages are retained. Unlisted topics have been deleted.
+// The map applies only to segments that were in the catalog when it was built.
 using RetainedTopics = StringMap<LogPosition>;
 
 struct SegmentUsage {
