@@ -18,14 +18,14 @@ constexpr auto kZeros = std::to_array<std::uint32_t>(
      0x1810, 0x1946, 0x19D0, 0x1A80, 0x1A90, 0x1B50, 0x1BB0, 0x1C40, 0x1C50, 0xA620,
      0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10});
 
-// True if it was a minus.
+// Removes a leading sign. Returns true if it was a minus.
 bool take_sign(std::string_view& text) {
   const bool is_negative = text.starts_with('-');
   if (is_negative || text.starts_with('+')) text.remove_prefix(1);
   return is_negative;
 }
 
-// Removes one character of UTF-8.
+// Removes one UTF-8 character, and returns its value if it is a digit.
 std::optional<std::int64_t> take_digit(std::string_view& text) {
   std::uint32_t point = static_cast<unsigned char>(text.front());
   const std::size_t size = point < 0x80 ? 1 : point < 0xE0 ? 2 : 3;
@@ -48,7 +48,8 @@ std::optional<double> unsigned_double(std::string_view text) {
   double value = 0;
   const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error == std::errc() && rest == text.data() + text.size()) return value;
-  // Hexadecimal, which needs an exponent, or out of range, which gives infinity or zero.
+  // Use strtod() only for hexadecimal, which needs an exponent, and for values out of range, which
+  // give infinity or zero.
   if (text.find_first_of("pP") == text.npos && error != std::errc::result_out_of_range)
     return std::nullopt;
   const std::string terminated(text);

@@ -10,7 +10,7 @@ namespace gantry::filter {
 
 // An optional sign and decimal digits of any script, without spaces.
 std::optional<std::int64_t> parse_java_long(std::string_view text);
-// Also with surrounding spaces, a type suffix, in hexadecimal, or as NaN or Infinity.
+// Also accepts surrounding spaces, a type suffix, hexadecimal, NaN and Infinity.
 std::optional<double> parse_java_double(std::string_view text);
 
 }  // namespace gantry::filter

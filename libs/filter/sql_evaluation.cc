@@ -27,7 +27,7 @@ std::optional<bool> truth(const SqlValue& value) {
   return is<bool>(value) && std::get<bool>(value);
 }
 
-// Properties are strings. One is converted to the type of the other operand.
+// Properties are strings, so a property is converted to the type of the other operand.
 SqlValue converted(const SqlValue& value, const SqlValue& like) {
   const auto* text = std::get_if<std::string_view>(&value);
   if (text == nullptr) return value;
@@ -136,7 +136,7 @@ SqlValue SqlExpression::value_of(std::uint32_t index, std::string_view propertie
       const auto value = protocol::find_property(properties, std::get<std::string>(node.literal));
       return value ? SqlValue(*value) : SqlValue();
     }
-    case Kind::kNegative:  // the parser negates numbers, and nothing else has a negative
+    case Kind::kNegative:  // the parser negates numbers, and other values cannot be negated
       return is<SqlFailure>(child(0)) ? SqlValue(SqlFailure()) : SqlValue();
     case Kind::kNot:
       return negation(child(0));
@@ -179,7 +179,7 @@ SqlValue SqlExpression::value_of(std::uint32_t index, std::string_view propertie
 SqlValue SqlExpression::comparison(const Node& node, std::string_view properties) const {
   const Node& left = nodes_[node.children[0]];
   const Node& right = nodes_[node.children[1]];
-  // The most common one, name = 'text', needs no conversion.
+  // The most common comparison, name = 'text', needs no conversion.
   if (node.kind == Kind::kEqual && left.kind == Kind::kProperty && right.kind == Kind::kLiteral) {
     if (const auto* text = std::get_if<std::string>(&right.literal)) {
       const auto value = protocol::find_property(properties, std::get<std::string>(left.literal));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An SQL92 expression over the properties of a message, with which a consumer chooses messages. The
-// language and its results are RocketMQ's (docs/reference/protocol/sql92.md). Parsed once, then a
+// An SQL92 expression over a message's properties, with which a consumer filters messages. The
+// language and its results are RocketMQ's (docs/reference/protocol/sql92.md). Once parsed, it is a
 // value that any thread may use.
 #pragma once
 
@@ -24,12 +24,12 @@ class SqlExpression {
  public:
   static constexpr std::size_t kTextMax = 16 << 10;
 
-  // kInvalidArgument says what was expected, and at which column.
+  // Fails with kInvalidArgument, which says what was expected and at which column.
   static Result<SqlExpression> parse(std::string_view text);
 
-  // Whether the message is wanted. `properties`: as they stand in its record.
+  // `properties` are encoded as in the message's record.
   bool matches(std::string_view properties) const;
-  // An estimate of what matches() takes for these properties, in nanoseconds.
+  // Estimates the time that matches() takes for these properties, in nanoseconds.
   std::size_t cost_ns(std::string_view properties) const {
     return 8 * nodes_.size() + lookups_ * properties.size() / 4;
   }
@@ -59,8 +59,8 @@ class SqlExpression {
     Kind kind = Kind::kLiteral;
     std::vector<std::uint32_t> children{};  // in nodes_
     std::variant<std::monostate, bool, std::int32_t, std::int64_t, double, std::string>
-        literal{};            // or name
-    std::uint8_t height = 0;  // the levels below it: what evaluating it needs of the stack
+        literal{};            // or a property's name
+    std::uint8_t height = 0;  // the levels below it, which bound the recursion depth
     bool is_negated = false;  // NOT CONTAINS and the like, which differ from NOT (… CONTAINS …)
   };
 

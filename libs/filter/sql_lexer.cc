@@ -34,7 +34,7 @@ std::unexpected<Error> wrong(std::size_t at, std::string_view what) {
 
 }  // namespace
 
-// Blanks and comments. False: a comment does not end.
+// Skips whitespace and comments. Returns false for an unterminated comment.
 bool SqlLexer::skip_blanks() {
   while (at_ < text_.size()) {
     const std::string_view rest = text_.substr(at_);
@@ -92,7 +92,7 @@ Result<SqlToken> SqlLexer::read_number() {
   return token;
 }
 
-// A quote inside is written twice.
+// A quote inside a string is written twice.
 Result<SqlToken> SqlLexer::read_text() {
   SqlToken token;
   token.kind = SqlToken::Kind::kText;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The words of an SQL92 expression.
+// Splits an SQL92 expression into tokens.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct SqlToken {
   std::string text;  // a keyword in capitals; a text without its quotes
   std::int64_t integer = 0;
   double decimal = 0;
-  std::size_t column = 0;  // from 1 on
+  std::size_t column = 0;  // 1-based
 
   bool is(std::string_view keyword_or_symbol) const {
     return (kind == Kind::kKeyword || kind == Kind::kSymbol) && text == keyword_or_symbol;

@@ -13,7 +13,7 @@ namespace gantry::filter {
 using Kind = SqlExpression::Kind;
 using Node = SqlExpression::Node;
 
-// One function for each level, from what binds least to what binds most:
+// One function for each precedence level, from the lowest to the highest:
 //   OR, AND, = <> and IS, the other comparisons, - and NOT.
 class SqlParser {
  public:
@@ -34,7 +34,7 @@ class SqlParser {
     token_ = GANTRY_TRY(lexer_.next());
     return {};
   }
-  // Whether it was there; goes on behind it.
+  // Consumes `word` if it is the next token, and returns whether it was.
   Result<bool> take(std::string_view word) {
     if (!token_.is(word)) return false;
     GANTRY_TRY(advance());
