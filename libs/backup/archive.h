@@ -15,14 +15,14 @@ using Archive = bucket::Bucket;
 using bucket::Pause;
 using bucket::Variables;
 
-// Hears how many bytes of how many are done. False: the user has given up.
+// Receives the bytes done and the total. Returns false if the user has cancelled.
 using OnProgress = std::function<bool(std::int64_t done, std::int64_t all)>;
 
 inline std::string place_below(const std::string& place, const std::string& folder) {
   return place + (place.ends_with('/') ? "" : "/") + folder;
 }
 
-// `place`: a directory, or s3://BUCKET/PREFIX. The archive is its folder `set`.
+// `place` is a directory or s3://BUCKET/PREFIX. The archive is its folder `set`.
 inline Result<std::unique_ptr<Archive>> open_archive(std::string place, const std::string& set,
                                                      const Variables& variables,
                                                      const Pause& pause) {

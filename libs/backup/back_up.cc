@@ -51,7 +51,7 @@ Result<void> check_may_replace(Source& source, const Source::Extent& extent, Arc
                                 source.address(), allowed.error().message));
 }
 
-// For a new log that starts at `begin`.
+// Fails if a --local-only backup whose log starts at `begin` would lose messages of `before`.
 Result<void> check_local_only(Archive& archive, const Manifest& before, std::int64_t begin) {
   const lineage::Successor successor{.relation = {lineage::Relation::Kind::kContinues},
                                      .has_segments = false};
@@ -74,18 +74,18 @@ class Run {
         check_(extent.file_bytes, extent.own_from),
         before_(before),
         result_{std::move(before), 0, {}} {
-    // This member may have what was damaged at the last one.
+    // Copy a corrupt log again: this member may have intact copies of the records.
     if (std::exchange(result_.manifest.is_damaged, false)) unused_.swap(result_.manifest.log);
     forget_before(extent.begin);
   }
 
-  // Most of the log comes before the state. Retention may delete files meanwhile, and the state
-  // must know of that.
+  // Copies most of the log before the state. Retention may delete files meanwhile, and the state
+  // must reflect that.
   Result<BackedUp> carry_out() {
     GANTRY_TRY(replace_missing());
     GANTRY_TRY(copy_until(extent_.end));
     auto state = copy_to_state();
-    // A long run outlives segments that are rewritten meanwhile. The next attempt has less to copy.
+    // Segments may be rewritten during a long run. Each retry has less to copy.
     for (int attempt = 1;
          !state && cause_of(state.error()) == Cause::kNotFound && attempt < kCatalogAttempts;
          ++attempt) {
@@ -192,7 +192,7 @@ class Run {
     extent_.begin = begin;
   }
 
-  // The expiry rule of a bucket may have deleted some.
+  // Copies missing pieces again. A bucket's expiry rule may have deleted some.
   Result<void> replace_missing() {
     for (const Piece& piece : result_.manifest.log) {
       GANTRY_TRY(note_progress(piece.position, extent_.end));
@@ -260,10 +260,10 @@ class Run {
   const BackUpOptions& options_;
   Source::Extent extent_;
   RecordCheck check_;
-  const Manifest before_;  // without a log if there was no backup
+  const Manifest before_;  // has no log if there was no backup
   BackedUp result_;
   bool is_resuming_ = true;
-  std::vector<Piece> unused_;  // once the new manifest is written
+  std::vector<Piece> unused_;  // unused once the new manifest is written
 };
 
 }  // namespace
@@ -271,7 +271,7 @@ class Run {
 bool needs_segments(Archive& archive, const Manifest& older, std::int64_t begin) {
   if (!older.segments.empty()) return true;
   if (older.is_local_only || older.log.front().position >= begin) return false;
-  // Earlier releases do not mark --local-only, which shows if the state has segments.
+  // Earlier releases do not record --local-only. It was used if the state has segments.
   const auto snapshot = older.state.read(archive);
   const auto segments = snapshot ? segments_in(*snapshot) : std::unexpected(snapshot.error());
   return !segments || segments->empty();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings the backup in an archive up to date. Until that has succeeded, the earlier one stays
-// whole. Blocks.
+// Brings the backup in an archive up to date. The earlier backup stays intact until that has
+// succeeded. Blocks.
 #pragma once
 
 #include <string>
@@ -13,11 +13,11 @@
 namespace gantry::backup {
 
 struct BackUpOptions {
-  std::string set;  // to which the member must belong
+  std::string set;  // the member must belong to this set
   std::int64_t now_ms = 0;
   bool accepts_damage = false;  // in the member's log and segments
   OnProgress on_progress;
-  Archive* pool = nullptr;  // for the segments; null: the backup only refers to them
+  Archive* pool = nullptr;  // stores the segments; if null, the backup only refers to them
   std::string tier_place{};
 };
 
@@ -28,7 +28,7 @@ struct BackedUp {
   std::int64_t segment_bytes = 0, copied_segment_bytes = 0;
   bool has_all_segments = true;
   lineage::Lineage lineage{};                     // with more terms than the manifest has
-  std::vector<state::Segment> unread_segments{};  // which the pool had already
+  std::vector<state::Segment> unread_segments{};  // those already in the pool
 };
 
 // Whether `older`, which is in `archive`, has messages that only segments can add to a log that
@@ -38,7 +38,7 @@ bool needs_segments(Archive& archive, const Manifest& older, std::int64_t begin)
 // one.
 bool has_own_copy(const Manifest& older, const state::Segment& segment);
 
-// kConflict: the archive has a backup of another log.
+// Fails with kConflict if the archive has a backup of another log.
 Result<BackedUp> back_up(Source& source, Archive& archive, const BackUpOptions& options);
 
 }  // namespace gantry::backup

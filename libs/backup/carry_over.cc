@@ -65,7 +65,7 @@ class Carrier {
     if (record.topic == state::kTimerTopic)
       fields.properties = properties = storage::properties_for_move(record);
     if (record.topic == state::kTransHalfTopic) step = storage::TransactionStep{record.position};
-    if (record.topic == state::kScheduleTopic) {  // it is due by its age
+    if (record.topic == state::kScheduleTopic) {  // its age decides when it is due
       step = storage::DelayStep{record.queue_id + 1, record.queue_offset};
       fields.store_timestamp_ms =
           record.store_timestamp_ms + state_.clock_steps().since(record.position);

@@ -16,10 +16,10 @@ class LogExtension {
   LogExtension(replog::LogFiles& files, const Manifest& manifest, const state::StateMachine& state)
       : files_(files), manifest_(manifest), state_(state), end_(manifest.state.position) {}
 
-  // Before anything is appended: finds the store time at the end of the log, and begins a term of
+  // Call before appending. Finds the store time at the end of the log, and begins a term of
   // `member`. That marks where the restored log branches off.
   Result<void> open(const raft::MemberId& member);
-  // The records of the backup from `from` on.
+  // Visits the backup's records, starting at `from`.
   Result<void> scan(LogPosition from,
                     const std::function<Result<void>(const protocol::RecordView&)>& take) const;
 

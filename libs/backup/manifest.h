@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a backup consists of. It is written last, so it describes a complete one. Format:
-// docs/operations/backup.md.
+// Lists the contents of a backup. It is written last, so it always describes a complete backup.
+// Format: docs/operations/backup.md.
 #pragma once
 
 #include <cstdint>
@@ -19,16 +19,16 @@ struct Piece {
 
   static Piece of(std::int64_t position, std::string_view content);
   std::int64_t end() const { return position + bytes; }
-  // Of its object. Other content has another name, so nothing that is in use is overwritten.
+  // The object's name. It depends on the content, so an object in use is never overwritten.
   std::string name() const;
-  // kCorrupt: the object is not what was put there.
+  // Fails with kCorrupt if the object differs from what was stored.
   Result<std::string> read(Archive& archive) const;
   bool operator==(const Piece&) const = default;
 };
 
-// What a recovery point has of the local log before its first file.
+// The data that a recovery point keeps from the local log before its first file.
 struct Earlier {
-  std::vector<Piece> records;  // the pending ones; a piece has the position of its last record
+  std::vector<Piece> records;  // pending records; a piece has the position of its last record
   std::int64_t dedup_from = 0;
   Piece queue_ends;
 };
@@ -40,14 +40,14 @@ struct Manifest {
   std::int64_t made_ms = 0;
   std::int64_t file_bytes = 0;
   std::int64_t term = 0;
-  bool is_damaged = false;  // some records are
+  bool is_damaged = false;  // some records are corrupt
   std::string membership;
   std::vector<Piece> log;  // without gaps, from the start of a file; never empty
   Piece state;             // its position is the end of the log
   std::optional<Earlier> earlier{};
   std::vector<std::string> segments{};  // the uploads that the destination has for this backup
   std::string tier_place{};             // where the segments are otherwise, if that is known
-  std::optional<std::string> terms{};   // the latest ones of its lineage; from kLineageLevel on
+  std::optional<std::string> terms{};   // its lineage's latest terms; from kLineageLevel on
   std::optional<bool> is_local_only{};  // set if its segments were not wanted
 
   void set_terms(std::string text) {
@@ -57,7 +57,7 @@ struct Manifest {
   std::vector<Piece> pieces() const;
   std::int64_t log_bytes() const { return log.back().end() - log.front().position; }
 
-  // kNotFound: there is no backup.
+  // Fails with kNotFound if there is no backup.
   static Result<Manifest> read(Archive& archive, const std::string& name = "manifest.json");
   Result<void> write(Archive& archive, const std::string& name = "manifest.json") const;
 };

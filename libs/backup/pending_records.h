@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker still needs of its offloaded log files, besides their segments. Plain values.
+// The data that a broker still needs from its offloaded log files, besides segments. Plain values.
 #pragma once
 
 #include <functional>
@@ -12,10 +12,10 @@ namespace gantry::backup {
 
 class PendingRecords {
  public:
-  // `dedup_from`: where the deduplication window begins.
+  // `dedup_from` is the start of the deduplication window.
   PendingRecords(const state::StateMachine& state, LogPosition dedup_from);
 
-  // A timer, a recall, a delayed message or a half message that is not finished.
+  // Whether the record is a timer, recall, delayed message or half message that is still pending.
   bool waits(const protocol::RecordView& record) const;
   bool is_in_dedup_window(const protocol::RecordView& record) const;
   LogPosition dedup_from() const { return dedup_from_; }

@@ -22,7 +22,7 @@ Result<std::string> read_log_piece(const replog::LogFiles& files, std::int64_t a
                     fmt::format("the log file at {} is too short", at));
 }
 
-// From the archive if the local copy has gone bad since.
+// Reads the piece from the archive if the local copy has become corrupt.
 Result<std::string> read_again(const replog::LogFiles& file, Archive& archive, const Piece& piece) {
   auto local = read_log_piece(file, piece.position, piece.bytes);
   if (local && Piece::of(piece.position, *local) == piece) return local;

@@ -35,25 +35,25 @@ class PointWriter {
   // Reads the newest point of an earlier term.
   Result<void> load();
   bool is_loaded() const { return is_loaded_; }
-  // Its last piece, until adopt() has been called.
+  // Returns the loaded point's last piece, until adopt() has been called.
   std::optional<Piece> piece_to_compare() const;
-  // Continues that point if it is of this log. `file` has the piece; null: it is gone.
+  // Continues that point if it belongs to this log. `file` has the piece, or is null if deleted.
   void adopt(const replog::LogFiles* file);
 
-  // The log files that a point of this range still needs, by their starts.
+  // Returns the start positions of the log files that a point of this range still needs.
   std::vector<LogPosition> files_to_read(const Range& range) const;
-  // Uploads what is needed of these files, and closes each as soon as possible.
+  // Uploads the needed parts of these files, and closes each as soon as possible.
   Result<void> read_files(Source& source);
   // After a failure, the part of the log that is corrupt.
   const std::optional<replog::DamagedRange>& damage() const { return damage_; }
-  // When no file is left to read. `manifest` lacks its pieces. `ends` is needed if the state's log
-  // begins before the range.
+  // Call when no file is left to read. Fills in the pieces of `manifest`. `ends` is needed if the
+  // state's log begins before the range.
   Result<void> finish(const Source& source, Manifest manifest, std::string_view snapshot,
                       const std::optional<QueueEnds>& ends);
 
   // Also notices missing objects of the newest point, which is then written again.
   Result<KeptPoints> prune(const lineage::Lineage& live, const PointRetention& retention);
-  // Of this log; null: there is none.
+  // Returns the newest point of this log, or null if there is none.
   const Manifest* newest() const { return newest_ ? &*newest_ : nullptr; }
 
  private:
@@ -71,9 +71,9 @@ class PointWriter {
   std::optional<Manifest> loaded_, newest_;
   std::map<LogPosition, std::vector<Piece>> log_;  // by file; they end with a record
   std::vector<Piece> pending_;
-  std::string unsealed_;  // the pending records after those, less than a piece
+  std::string unsealed_;  // the pending records after pending_, less than a piece
   LogPosition extracted_end_;
-  std::set<std::string> stored_;  // since the last point, or for it
+  std::set<std::string> stored_;  // the pieces of the last point, and those stored since
   std::optional<replog::DamagedRange> damage_;
   PointPruner pruner_;
 };

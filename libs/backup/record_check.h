@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Private to libs/backup: verifies the records of a log that comes in pieces, so that no damage on
-// a member's disk goes into a backup unnoticed.
+// Private to libs/backup: verifies the records of a log that arrives in pieces, so that no
+// corruption on a member's disk enters a backup unnoticed.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,10 @@ class RecordCheck {
   RecordCheck(std::int64_t file_bytes, std::int64_t own_from)
       : file_bytes_(file_bytes), own_from_(own_from) {}
 
-  // A piece lies in one file. It continues the one before it, or begins a file; the first may begin
-  // with any record. After an error, the rest of the file is not looked at.
+  // A piece lies in one file. It continues the previous piece, or begins a file; the first may
+  // begin with any record. After an error, the rest of the file is skipped.
   Result<void> add(std::int64_t position, std::string_view piece);
-  // The last piece ends inside a record.
+  // Whether the last piece ends inside a record.
   bool is_incomplete() const { return !rest_.empty(); }
 
  private:

@@ -18,7 +18,7 @@ constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::int64_t kRecentMs = 600'000;
 constexpr std::size_t kRecentPointsMax = 10;
 
-// The number at the start of `text`, which loses it and the character behind it.
+// Parses the number at the start of `text`, and removes it and the following character.
 std::optional<std::int64_t> take_name_part(std::string_view& text) {
   std::int64_t number = 0;
   return take_separated(text, number) ? std::optional(number) : std::nullopt;
@@ -70,8 +70,8 @@ std::optional<RecoveryPoint> newest_point(Archive& archive, const std::string& f
   return last;
 }
 
-// A point describes the set until the next one is made. The last few stay for restores in progress,
-// and so does the one before a long quiet time.
+// A point describes the set until the next one is made. The last few are kept for restores in
+// progress, and so is a point that precedes a long gap.
 bool PointRetention::keeps(std::span<const RecoveryPoint> points, std::size_t index) const {
   const std::int64_t made_ms = points[index].made_ms;
   if (index + 1 == points.size()) return keeps_newest || made_ms >= since_ms;
@@ -89,15 +89,15 @@ Result<void> PointPruner::read(Archive& archive, const RecoveryPoint& point,
   if (!manifest && (manifest.error().code == ErrorCode::kUnavailable ||
                     manifest.error().code == ErrorCode::kUnsupported))
     return std::unexpected(manifest.error());
-  // A damaged point cannot be restored, and must not keep the others from being pruned.
+  // A corrupt point cannot be restored, and must not keep the others from being pruned.
   Known& known = known_[point.manifest];
   if (manifest) known = {manifest->pieces(), manifest->lineage()};
   if (manifest) known.lineage.names = live.names;  // the folder proves that it is of this set
   return {};
 }
 
-// A piece goes when two calls have found it unused. A deposed leader makes at most one more call,
-// so it cannot delete what its successor has just uploaded.
+// A piece is deleted when two calls have found it unused. A deposed leader makes at most one more
+// call, so it cannot delete what its successor has just uploaded.
 Result<KeptPoints> PointPruner::prune(Archive& archive, const std::set<std::string>& objects,
                                       const lineage::Lineage& live, const PointRetention& retention,
                                       std::set<std::string> in_use) {
@@ -126,7 +126,7 @@ Result<KeptPoints> PointPruner::prune(Archive& archive, const std::set<std::stri
     } else if (std::ranges::any_of(kept.stranded, [&](const RecoveryPoint& later) {
                  return replaces(known_.at(later.manifest).lineage, *point);
                })) {
-      // This waits for a second call too: a deposed leader takes its successor's for stranded.
+      // Wait for a second call here too: to a deposed leader, its successor's points look stranded.
       if (unused_.insert(name); unused_before.contains(name)) {
         GANTRY_TRY(archive.remove(name));
       } else {
@@ -156,7 +156,7 @@ Result<KeptPoints> PointPruner::prune(Archive& archive, const std::set<std::stri
 }
 
 Result<std::vector<RecoveryPoint>> erase_former_points(Archive& archive, lineage::Lineage live) {
-  // After a takeover, even a restore has ended the log that it came from.
+  // After a takeover, every branch supersedes the log that it came from, even that of a restore.
   for (lineage::Branch& branch : live.branches) branch.supersedes = true;
   PointPruner pruner;
   // One call finds the points, the next their pieces, and the third deletes those.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The backups that a leader with tiered storage writes of everything that its segments lack. They
-// share their pieces. Format: docs/internals/formats/segment.md#recovery-points. All calls block;
-// one thread at a time.
+// Recovery points: with tiered storage, the leader's backups of everything that its segments lack.
+// They share their pieces. Format: docs/internals/formats/segment.md#recovery-points. All calls
+// block; one thread at a time.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ struct RecoveryPoint {
   static RecoveryPoint of(const Manifest& manifest);
   static std::optional<RecoveryPoint> named(std::string_view name);
 };
-// By their ends. `folder` is that of the points' pieces, and is empty or ends with '/'.
+// Returns the points sorted by their ends. `folder` holds their pieces; it is empty or ends in '/'.
 Result<std::vector<RecoveryPoint>> list_recovery_points(Archive& archive,
                                                         const std::string& folder = {});
 // Returns the latest state of the branch that was written last, or nullopt if no point was made by
@@ -42,15 +42,15 @@ struct PointRetention {
 };
 
 struct KeptPoints {
-  std::vector<RecoveryPoint> own;  // that the running set's log continues
+  std::vector<RecoveryPoint> own;  // the points that the running set's log continues
   // The last point of each branch that the running set has left. Only the user deletes these.
   std::vector<RecoveryPoint> stranded;
 };
 
 class PointPruner {
  public:
-  // `objects`: the listing of the archive. `live`: the running set's lineage. `in_use`: pieces for
-  // the next point.
+  // `objects` is the archive's listing, `live` is the running set's lineage, and `in_use` has the
+  // pieces for the next point.
   Result<KeptPoints> prune(Archive& archive, const std::set<std::string>& objects,
                            const lineage::Lineage& live, const PointRetention& retention,
                            std::set<std::string> in_use);
@@ -63,7 +63,7 @@ class PointPruner {
   Result<void> read(Archive& archive, const RecoveryPoint& point, const lineage::Lineage& live);
 
   std::map<std::string, Known> known_;  // by manifest
-  std::set<std::string> unused_;        // at the last call
+  std::set<std::string> unused_;        // as of the last call
 };
 
 // Deletes the points of a set that `live` has replaced in the bucket. Returns the stranded ones.

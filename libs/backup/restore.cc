@@ -17,7 +17,7 @@
 namespace gantry::backup {
 namespace {
 
-// NameServers ignore a lower term than they know, and the old group may have gone on for a while.
+// NameServers ignore a term below one that they know, and the old group may have kept running.
 constexpr std::int64_t kTermsAhead = 1000;
 
 Result<void> write_log(io::FileSystem& files, const std::string& directory, Archive& archive,
@@ -41,8 +41,8 @@ Result<void> write_log(io::FileSystem& files, const std::string& directory, Arch
   return files.sync_directory(directory);
 }
 
-// As after the loss of a majority (docs/internals/adr/0009), except that nobody is given up: the
-// old group may still be serving, and must go on if the two ever meet.
+// As after the loss of a majority (docs/internals/adr/0009), except that no member is excluded: the
+// old group may still be serving, and must continue if the two ever meet.
 Result<void> write_identity(io::FileSystem& files, const std::string& path,
                             const Manifest& manifest, const raft::Member& self,
                             std::vector<raft::Recovery> recoveries) {
@@ -67,7 +67,7 @@ Result<void> write_checkpoint(io::FileSystem& files, const std::string& path,
   return file->save(std::move(checkpoint));
 }
 
-// The owner comes last before the new lineage, because tierTakeOver refers to that one.
+// The owner directly precedes the new lineage, because tierTakeOver refers to the predecessor.
 Lineages add_lineage(const std::string& first, const std::vector<std::string>& owners,
                      std::vector<raft::Recovery>& recoveries) {
   Lineages lineages{{}, {first}};

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a store from a backup. Its member is a new one, and the only voter of a new group, which
-// never talks to the group that the backup is of. Queues and indexes are rebuilt at its first
-// start. Blocks.
+// Creates a store from a backup. Its member is new, and the only voter of a new group, which never
+// talks to the backed-up group. Queues and indexes are rebuilt at its first start. Blocks.
 #pragma once
 
 #include "backup/manifest.h"
@@ -10,10 +9,10 @@
 namespace gantry::backup {
 
 struct RestoreOptions {
-  std::string store;  // a directory that is missing or empty; it is made completely or not at all
-  std::string raft_address;  // of the member; empty: it is noted when another member joins
+  std::string store;         // a missing or empty directory; created completely or not at all
+  std::string raft_address;  // the member's; if empty, it is recorded when another member joins
   OnProgress on_progress;
-  Archive* pool = nullptr;  // with the backup's segments; null: the new set inherits the original's
+  Archive* pool = nullptr;  // has the backup's segments; if null, the original's are inherited
   // The set's folder in its tierPlace. The segments are copied there, or else looked for there.
   Archive* tier = nullptr;
   // For a recovery point: the lineages of the prefix's owner, which the new set succeeds.
@@ -28,7 +27,7 @@ struct Restored {
   std::optional<state::TierSettings> tier_settings;
 };
 
-// kConflict: the directory is not empty.
+// Fails with kConflict if the directory is not empty.
 Result<Restored> restore(Archive& archive, const Manifest& manifest, const RestoreOptions& options);
 
 }  // namespace gantry::backup

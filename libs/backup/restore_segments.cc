@@ -52,7 +52,7 @@ Result<void> inherit_segments(const SegmentRestore& job, LogExtension& log, Rest
   return {};
 }
 
-// Under new names, which the original neither knows nor deletes.
+// Copies the segments under new names, which the original set neither knows nor deletes.
 Result<void> copy_segments(const SegmentRestore& job, Archive& to, std::int64_t all_bytes,
                            LogExtension& log, Restored& restored) {
   const std::set<std::string> pooled(job.manifest.segments.begin(), job.manifest.segments.end());

@@ -276,7 +276,7 @@ Result<void> Series::remove(SeriesEntry entry) const {
   return entries->remove(entry_object(entry.name));
 }
 
-// A segment is part of the backups that list it, and goes with the last of them.
+// A segment belongs to the backups that list it, and is deleted with the last of them.
 Result<void> Series::sweep_pool(const std::string& set, std::int64_t now_ms) const {
   const auto segments = pool(set);
   const auto objects =

@@ -14,13 +14,13 @@
 
 namespace gantry::backup {
 
-// Has the segments of each broker set, which all backups in the destination share.
+// This folder has each broker set's segments, which all backups in the destination share.
 inline constexpr const char* kPoolFolder = "tier-segments";
 
 struct SeriesEntry {
   std::string name;
   std::int64_t started_ms = 0;
-  std::int64_t completed_ms = 0;  // 0: some of its broker sets may be missing
+  std::int64_t completed_ms = 0;  // if 0, some of its broker sets may be missing
   bool is_deleting = false;
   std::int64_t bytes = 0;
   std::vector<std::string> sets;
@@ -62,7 +62,7 @@ class Series {
   struct Pruned {
     std::vector<std::string> deleted, warnings;
   };
-  // Looks at the backups that `saved`, the backup `name`, continues in every broker set. Deletes
+  // Considers the backups that `saved`, the backup `name`, continues in every broker set. Deletes
   // those that were interrupted more than a day ago. If `name` is complete, also deletes all but
   // the newest `keep`, itself included. A `keep` of 0 keeps all.
   Result<Pruned> prune(const std::string& name, const Saved& saved, std::size_t keep,

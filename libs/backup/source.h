@@ -16,7 +16,7 @@ class Source {
       : connections_(connections), address_(std::move(address)), pause_(std::move(pause)) {}
   const std::string& address() const { return address_; }
 
-  // Of what is committed.
+  // Describes the committed log.
   struct Extent {
     std::int64_t begin = 0, end = 0, file_bytes = 0;
     std::int64_t own_from = 0;  // records before it may be those of Apache RocketMQ
@@ -29,7 +29,7 @@ class Source {
   struct State {
     std::int64_t begin = 0, end = 0, term = 0;
     std::string membership, terms, snapshot;
-    bool has_segments = false;  // false also if its release cannot send them
+    bool has_segments = false;  // also false if the member's release cannot send them
   };
   Result<State> read_state();
   Result<std::string> read_segment(const std::string& object, std::int64_t at, std::int64_t bytes);
