@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What an answer of a NameServer or broker means as a Result. Pure functions.
+// Converts responses of NameServers and brokers into Results. Pure functions.
 #pragma once
 
 #include <string>
@@ -11,9 +11,9 @@
 
 namespace gantry::client {
 
-// The error an answer stands for: the first line of its remark, and the name of its code. `who` is
-// "broker 10.0.0.1:10911". kNotFound: the topic, group or message does not exist; kBusy: worth
-// trying again; kInvalidArgument: refused.
+// Builds an error from the first line of a response's remark and the name of its code. `who` is
+// like "broker 10.0.0.1:10911". The error is kNotFound if the topic, group or message does not
+// exist, kBusy if a retry may succeed, and kInvalidArgument if the request was rejected.
 Error error_of(const protocol::Command& answer, std::string_view who);
 
 // Everything but SUCCESS is an error.
@@ -21,10 +21,10 @@ Result<void> require_success(const protocol::Command& answer, std::string_view w
 
 bool has_code(const protocol::Command& answer, protocol::ResponseCode code);
 
-// A field of an answer that must be there as a whole number; kCorrupt names field and sender.
+// Returns a required integer field of a response. Fails with kCorrupt, naming field and sender.
 Result<std::int64_t> int_field(const protocol::Command& answer, std::string_view name,
                                std::string_view who);
-// The same for a text.
+// The same for a string.
 Result<std::string> text_field(const protocol::Command& answer, std::string_view name,
                                std::string_view who);
 

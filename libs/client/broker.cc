@@ -25,7 +25,6 @@ Broker::Broker(Connections& connections, std::string address)
       address_(std::move(address)),
       who_(fmt::format("broker {}", address_)) {}
 
-// The answer when it is a success.
 Result<Command> Broker::ask(Command request) {
   auto answer = connections_.call(address_, std::move(request));
   if (!answer) {
@@ -36,7 +35,7 @@ Result<Command> Broker::ask(Command request) {
   return answer;
 }
 
-// One that is answered with an offset.
+// Sends a request whose response has an offset.
 Result<std::int64_t> Broker::ask_offset(Command request) {
   auto answer = GANTRY_TRY(ask(std::move(request)));
   return int_field(answer, "offset", who_);

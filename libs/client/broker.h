@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests to one broker, typed. Each call waits for its answer. Borrows its connections; cheap to
-// make, owned by one thread. Errors: kNotFound where the broker says so; kUnavailable or kTimeout
-// when it cannot be reached; kCorrupt for an answer that does not decode.
+// Typed requests to one broker. Each call waits for its response. Borrows its connections; cheap to
+// create, owned by one thread. Errors: kNotFound if the broker reports it; kUnavailable or kTimeout
+// if the broker is unreachable; kCorrupt for a response that does not decode.
 #pragma once
 
 #include <chrono>
@@ -44,7 +44,7 @@ namespace gantry::client {
 
 class Connections;
 
-// Times that stand for the ends of a queue where a time is asked for.
+// Timestamps that stand for the beginning and the end of a queue.
 inline constexpr std::int64_t kEarliestTime = 0;
 inline constexpr std::int64_t kLatestTime = -1;
 
@@ -56,7 +56,7 @@ class Broker {
   const std::string& address() const { return address_; }
 
   // Topics.
-  // Makes the topic or changes it to this. Attributes: `+key=value` sets, `-key` removes.
+  // Creates or updates the topic. In `attributes`, `+key=value` sets and `-key` removes.
   Result<void> update_topic(const protocol::TopicConfig& config, std::string_view attributes);
   Result<void> delete_topic(std::string_view topic);
   Result<void> purge_topic(std::string_view topic);
@@ -75,15 +75,15 @@ class Broker {
   // Replaces the subject's quota. Without limits, deletes it.
   Result<void> set_quota(const protocol::QuotaSpec& quota);
   Result<protocol::QuotaList> quotas();
-  // The subject of the quota for which the group has lately waited. Empty: there is none, or the
-  // broker has no quotas.
+  // Returns the subject of the quota that has recently throttled the group. Empty if there is none,
+  // or if the broker has no quotas.
   Result<std::string> throttling_of(std::string_view group);
 
   // Groups and offsets.
   Result<std::map<std::string, protocol::SubscriptionGroupConfig, std::less<>>> groups();
   // The same, with the topics that groups may not read.
   Result<protocol::SubscriptionGroupTable> group_table();
-  // nullopt: it does not exist. Gantry allows this with Get on the group, or List on all groups.
+  // nullopt if it does not exist. Gantry requires Get on the group, or List on all groups.
   Result<std::optional<protocol::SubscriptionGroupConfig>> find_group(std::string_view name);
   Result<void> forbid_reading(std::string_view group, std::string_view topic);
   using Offsets = std::map<std::int32_t, std::int64_t>;
@@ -92,30 +92,30 @@ class Broker {
   Result<ConsumerOffsets> consumer_offsets();
   // The next message to deliver, by delay level.
   Result<Offsets> delay_offsets();
-  // Makes the group or changes it to this.
+  // Creates or updates the group.
   Result<void> update_group(const protocol::SubscriptionGroupConfig& config);
-  // With its offsets, and with the messages that only it would get again. Dead letters stay.
+  // Also deletes the group's offsets and the retries that only it would get. Dead letters stay.
   Result<void> delete_group(std::string_view group);
-  // Whether the group's consumers pull or pop a topic, if they leave that to the broker.
+  // Sets whether the group's consumers pull or pop a topic, if they leave that to the broker.
   Result<void> set_request_mode(const protocol::SetMessageRequestMode& mode);
   Result<protocol::MessageRequestModeTable> request_modes();
-  // kNotFound: no member is online.
+  // Fails with kNotFound if no member is online.
   Result<protocol::ConsumerConnection> consumers(std::string_view group);
-  // What a member says of itself. The broker asks it, so this may take as long as the member does.
+  // Returns a member's report on itself. The broker asks it, so a slow member delays this call.
   Result<protocol::ConsumerRunningInfo> running_info(std::string_view group,
                                                      std::string_view client_id);
-  // `topic` empty: all topics of the group.
+  // An empty `topic` means all topics of the group.
   Result<protocol::ConsumeStats> consume_stats(std::string_view group, std::string_view topic);
   struct Reset {
     std::string group;
     std::string topic;
     std::int64_t timestamp_ms = kLatestTime;  // the first message stored at this time or later
-    std::int32_t queue_id = -1;               // -1: all queues
-    std::optional<std::int64_t> offset;       // with a queue id: this offset instead of the time
+    std::int32_t queue_id = -1;               // -1 for all queues
+    std::optional<std::int64_t> offset;       // with a queue id, used instead of the time
   };
-  // The new offsets.
+  // Returns the new offsets.
   Result<protocol::MessageQueueMap<std::int64_t>> reset_offset(const Reset& reset);
-  // nullopt: the group has no offset of its own for that queue.
+  // Returns nullopt if the group has no offset of its own for that queue.
   Result<std::optional<std::int64_t>> consumer_offset(std::string_view group,
                                                       const protocol::MessageQueue& queue);
   Result<void> commit_offset(std::string_view group, const protocol::MessageQueue& queue,
@@ -126,15 +126,16 @@ class Broker {
 
   // Lite topics.
   Result<protocol::LiteTopicInfo> lite_topic(std::string_view topic, std::string_view lite);
-  // How far a group is, with the `most` lite topics that are furthest behind.
+  // Returns a group's progress, with the `most` lite topics that have the largest lag.
   Result<protocol::LiteGroupInfo> lite_group(std::string_view group, std::int32_t most);
-  // The topic whose lite topics a group consumes. kInvalidArgument: it is bound to none.
+  // Returns the topic whose lite topics a group consumes, or kInvalidArgument if it is unbound.
   Result<std::string> bound_topic(std::string_view group);
 
-  // Queues. Positions of messages; a queue that does not exist has 0.
+  // Queues.
+  // The offsets of a queue that does not exist are 0.
   Result<std::int64_t> max_offset(const protocol::MessageQueue& queue);
   Result<std::int64_t> min_offset(const protocol::MessageQueue& queue);
-  // The first message stored at `timestamp_ms` or later; the end when there is none.
+  // Returns the offset of the first message stored at or after `timestamp_ms`, or the queue's end.
   Result<std::int64_t> offset_by_time(const protocol::MessageQueue& queue,
                                       std::int64_t timestamp_ms);
 
@@ -148,33 +149,33 @@ class Broker {
     std::int64_t from_ms = 0;
     std::int64_t to_ms = INT64_MAX;
   };
-  // The newest messages that have it, in the broker's order; empty when there are none. Hits that
-  // only share its hash are left out. `after`: the last message of the page before. Apache
-  // RocketMQ's default index has no pages and answers the first one again.
+  // Returns the newest matching messages, in the broker's order, or none. Hash collisions are
+  // omitted. `after` is the last message of the previous page. Apache RocketMQ's default index has
+  // no paging, and returns the first page again.
   Result<std::vector<Message>> query_messages(const Query& query, const Message* after = nullptr);
   Result<Message> message_at(std::int64_t position, std::string_view topic);
   struct Pulled {
     std::vector<Message> messages;  // in the queue's order; it may have gaps
     PullResponse answer;
   };
-  // The next messages of a queue from `offset` on. None: the end, or see `answer`.
+  // Pulls a queue's messages from `offset` on. Without messages, it is at its end, or see `answer`.
   Result<Pulled> pull(const protocol::MessageQueue& queue, std::int64_t offset, int count_max);
-  // The message at that offset of a queue. kNotFound tells which offsets there are.
+  // Returns the message at that offset of a queue. A kNotFound error lists the existing offsets.
   Result<Message> message_of_queue(const protocol::MessageQueue& queue, std::int64_t offset);
 
-  // How many messages wait for their time, by topic.
+  // Returns the number of pending timers, by topic.
   Result<protocol::TimerMetrics> timer_metrics();
 
   // Users and their rules.
   Result<void> create_user(const protocol::UserInfo& user);
-  // What is not given stays as it is.
+  // Fields that are not set stay unchanged.
   Result<void> update_user(const protocol::UserInfo& user);
   Result<void> delete_user(std::string_view name);
   Result<std::vector<protocol::UserInfo>> users();
-  // With the password, if the broker shows it.
+  // Includes the password, if the broker shows it.
   Result<protocol::UserInfo> user(std::string_view name);
   Result<void> put_rules(const protocol::AclInfo& acl);
-  // `resource` empty: all rules of the user. `by_default`: the rule of the policy Default.
+  // An empty `resource` means all rules of the user. `by_default` selects the policy Default.
   Result<void> delete_rules(std::string_view subject, std::string_view resource,
                             bool by_default = false);
   Result<std::vector<protocol::AclInfo>> rules();
@@ -188,7 +189,7 @@ class Broker {
   Result<std::string> configuration();
   // Returns the broker's remark.
   Result<std::string> update_configuration(std::string properties);
-  // Gantry only: an HTTP request that the broker passes on to a member of its set.
+  // Gantry only: an HTTP request that the broker forwards to a member of its set.
   struct HttpAnswer {
     int status = 0;
     std::string body;

@@ -21,8 +21,8 @@ Result<Body> Broker::ask_body(protocol::Command request) {
   return body;
 }
 
-// Tables that newer brokers answer in pages. A broker that does not page answers all of it, with a
-// total equal to what it sent or without one. Starts again when the table changes in between.
+// Reads a table that newer brokers return in pages. A broker without paging returns all of it, with
+// a total equal to what it sent or without one. Restarts if the table changes between pages.
 template <class Page>
 Result<Page> Broker::ask_pages(protocol::RequestCode code, std::string_view sequence_field,
                                std::string_view limit_field, std::string_view total_field,

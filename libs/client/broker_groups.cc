@@ -51,7 +51,7 @@ Result<SubscriptionGroupTable> Broker::group_table() {
 }
 
 Result<std::optional<protocol::SubscriptionGroupConfig>> Broker::find_group(std::string_view name) {
-  // A broker that ignores the field responds with all groups, and refuses if they are too many.
+  // A broker that ignores the field responds with all groups, or rejects if there are too many.
   auto table = ask_body<SubscriptionGroupTable>(
       make_request(RequestCode::kGetAllSubscriptionGroupConfig,
                    protocol::GroupPageHeader{.first = std::nullopt, .only = name}));
@@ -80,7 +80,7 @@ Result<void> Broker::update_group(const protocol::SubscriptionGroupConfig& confi
 }
 
 Result<void> Broker::delete_group(std::string_view group) {
-  // The group is the last to go: whoever has to try again still finds it.
+  // Delete the group last, so that a retry after a failure still finds it.
   if (!shares_retry_topic(*this, group)) GANTRY_TRY(delete_topic(protocol::retry_topic(group)));
   GANTRY_TRY(ask(make_request(RequestCode::kDeleteSubscriptionGroup,
                               protocol::DeleteGroupHeader{.group = group, .clean_offsets = true})));

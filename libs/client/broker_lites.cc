@@ -17,7 +17,7 @@ Result<protocol::LiteGroupInfo> Broker::lite_group(std::string_view group, std::
   return ask_body<protocol::LiteGroupInfo>(make_request(RequestCode::kGetLiteGroupInfo, header));
 }
 
-// The answer about any one lite topic names it, and costs the broker no count of all.
+// The response for any single lite topic names the topic, and the broker need not count them all.
 Result<std::string> Broker::bound_topic(std::string_view group) {
   const protocol::LiteGroupHeader header{.group = group, .lite = "any", .count_max = 0};
   const auto info = GANTRY_TRY(

@@ -109,7 +109,7 @@ Result<Broker::Pulled> Broker::pull(const protocol::MessageQueue& queue, std::in
     return std::unexpected(std::move(answer).error());
   }
   const auto parsed = GANTRY_TRY(parse_pull_answer(*answer, who_));
-  // Callers would take an empty result for a missing message, or for the end of the queue.
+  // Callers would mistake an empty result for a missing message, or for the end of the queue.
   if (parsed.kind == PullResponse::Kind::kNoneMatched && parsed.next_offset == offset) {
     return make_error(ErrorCode::kBusy, Cause::kBusy,
                       fmt::format("{} withholds offset {} of queue {} of topic {} at the moment; "

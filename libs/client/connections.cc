@@ -63,7 +63,7 @@ Result<protocol::Command> Connections::call(const std::string& address, protocol
     if (answer || !is_new || answer.error().code != ErrorCode::kTimeout ||
         versions_.contains(address))
       return answer;
-    // Every release answers this request.
+    // Every release responds to this request.
     constexpr std::chrono::milliseconds kProbeTimeout{1000};
     auto probe = protocol::Command::request(to_int(protocol::RequestCode::kGetBrokerConfig));
     if (!exchange(address, std::move(probe), std::min(kProbeTimeout, options_.call_timeout)) ||
@@ -87,7 +87,7 @@ Result<protocol::Command> Connections::exchange(const std::string& address,
   if (names_a_queue(request.code)) request.with("lo", "false");
   auto answer = known->second->call(std::move(request), timeout);
   if (!answer) {
-    // The peer closed the connection or is silent: the next call starts afresh.
+    // The peer closed the connection or is unreachable, so the next call reconnects.
     clients_.erase(known);
     return unreachable_at(address, answer.error());
   }

@@ -32,9 +32,9 @@ class Connections {
   Connections(const Connections&) = delete;
   Connections& operator=(const Connections&) = delete;
 
-  // kUnavailable or kTimeout when the peer cannot be reached or stays silent; the message names the
-  // address. A request is sent at most once: whoever knows that it may be repeated repeats it.
-  // A request that RocketMQ 4 lacks gets REQUEST_CODE_NOT_SUPPORTED there, instead of silence.
+  // Fails with kUnavailable or kTimeout, naming the address, if the peer is unreachable. A request
+  // is sent at most once; the caller retries it if that is safe. A request that RocketMQ 4 lacks
+  // gets REQUEST_CODE_NOT_SUPPORTED there, instead of no response.
   Result<protocol::Command> call(const std::string& address, protocol::Command request,
                                  std::optional<std::chrono::milliseconds> timeout = {});
 

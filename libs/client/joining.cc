@@ -47,7 +47,7 @@ std::optional<std::int64_t> start_in(const SetTables& set, const std::string& to
   return std::nullopt;
 }
 
-// In a form in which the order of rules and actions does not matter.
+// Returns the user's rules in a form that does not depend on the order of rules and actions.
 Names rules_of(const std::vector<protocol::AclInfo>& acls, const std::string& user) {
   Names rules;
   for (protocol::AclInfo acl : acls) {

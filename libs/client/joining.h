@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a broker set needs before it takes messages of a topic that other sets have. Each function
-// creates only what the target lacks, so it can be repeated.
+// Prepares a broker set to accept messages of a topic that other sets have. Each function creates
+// only what the target lacks, so it can be repeated.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@ namespace gantry::client {
 
 using Settings = std::map<std::string, std::string, std::less<>>;
 Result<Settings> read_settings(Broker broker);
-// The settings that `target` needs to serve the clients of `source`, and to keep strangers out.
+// The settings that `target` needs to serve the clients of `source`, and to reject all others.
 Settings missing_settings(const Settings& source, const Settings& target);
 
-// Fails if `to` lets somebody in whom `from` does not, or has other rules for a user. That happens
+// Fails if `to` admits a user that `from` does not, or has different rules for a user. That happens
 // when a set was down while a user was changed.
 Result<void> check_users_agree(Broker from, Broker to);
 
-// Users with their ACL rules.
+// Copies users with their ACL rules.
 Result<void> copy_users(Broker from, Broker to);
 Result<void> copy_quotas(Broker from, Broker to);
 
@@ -28,8 +28,8 @@ Result<void> copy_quotas(Broker from, Broker to);
 // copies the read bans of topics that the target does not have. Returns the groups that it stored.
 Result<Names> copy_groups(Connections& connections, const SetTables& source, SetTables& target);
 
-// The request modes and read bans of a topic that the target has. Clients ask any set of a topic
-// whether to pull or to pop.
+// Copies the request modes and read bans of a topic that the target has. Clients ask any set of a
+// topic whether to pull or to pop.
 Result<void> copy_reading_rules(Connections& connections, const SetTables& source,
                                 SetTables& target, const std::string& topic);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A message as an application sees it, decoded from the stored records that pulls, queries and
-// views answer with. Plain values.
+// views return. Plain values.
 #pragma once
 
 #include <cstdint>
@@ -32,8 +32,8 @@ struct Message {
   std::int64_t prepared_transaction_offset = 0;
   std::string offset_message_id;  // where it is stored
   std::vector<std::pair<std::string, std::string>> properties;
-  std::string body;        // unpacked
-  std::string body_error;  // why a compressed body is shown packed; empty: it is not
+  std::string body;        // decompressed
+  std::string body_error;  // why the body is still compressed; otherwise empty
   bool body_crc_valid = true;
 
   // "" when absent.
@@ -47,9 +47,9 @@ struct Message {
 
 Message to_message(const protocol::RecordView& record);
 
-// All records of an answer's body, in order. kCorrupt names the record that does not decode.
+// Decodes all records of a response's body, in order. kCorrupt names the record that fails.
 Result<std::vector<Message>> decode_messages(std::string_view records);
-// The same without copying; returns how many there were.
+// The same without copying. Returns the number of records.
 Result<std::int64_t> for_each_record(std::string_view records,
                                      const std::function<void(const protocol::RecordView&)>& fn);
 

@@ -26,7 +26,7 @@ Result<Online> online_members(Broker leader, const std::string& group) {
   return std::unexpected(std::move(members).error());
 }
 
-// A group that is online says what it subscribes to. Broadcast consumers keep their own offsets.
+// An online group reports its subscriptions. Broadcast consumers keep their own offsets.
 Result<bool> waits_for_topic(const Broker& leader, const std::string& group,
                              const std::string& topic) {
   const auto members = GANTRY_TRY(online_members(leader, group));
@@ -109,7 +109,7 @@ Result<void> add_broadcast_lag(Connections& connections, const SetTables& set,
   return {};
 }
 
-// `topic` empty: of all topics.
+// An empty `topic` means all topics.
 Result<void> add_timers(Broker leader, const std::string& topic, Reasons& left) {
   const auto timers = GANTRY_TRY(leader.timer_metrics());
   for (const auto& [target, waiting] : timers.topics) {

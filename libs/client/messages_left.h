@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What clients would lose if a broker set, or one of its topics, became unreadable now. Each
-// function returns one text for each kind of message. `sets` are all sets that have the topics,
-// because a group that has been stopped may have offsets on the others only.
+// Finds the messages that clients would lose if a broker set, or one of its topics, became
+// unreadable. Each function returns one text for each kind of message. `sets` are all sets that
+// have the topics, because a stopped group may have offsets only on the others.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests to the NameServers. Reads go to one of them and move on to the next when it cannot be
-// reached; writes go to all. Borrows its connections; owned by one thread.
+// Requests to the NameServers. Reads go to one of them, and fail over to the next if it is
+// unreachable; writes go to all. Borrows its connections; owned by one thread.
 #pragma once
 
 #include <set>
@@ -20,7 +20,7 @@ namespace gantry::client {
 
 class Connections;
 
-// "host:9876;host:9876": checks each address.
+// Splits "host:9876;host:9876", and validates each address.
 Result<std::vector<std::string>> parse_addresses(std::string_view text);
 
 class NameServer {
@@ -28,18 +28,18 @@ class NameServer {
   // `connections` must outlive this. `addresses` must not be empty.
   NameServer(Connections& connections, std::vector<std::string> addresses);
 
-  // kNotFound: no broker has the topic.
+  // Fails with kNotFound if no broker has the topic.
   Result<protocol::TopicRouteData> route(std::string_view topic);
   Result<protocol::ClusterInfo> cluster_info();
-  // The broker sets whose members have all left this NameServer. Empty if none answers.
+  // The broker sets whose members have all left this NameServer. Empty if no NameServer responds.
   std::set<std::string> absent_sets();
   Result<std::vector<std::string>> topics();
   Result<std::vector<std::string>> topics_of_cluster(std::string_view cluster);
-  // At every NameServer; `cluster` empty: of all clusters. Also succeeds when there is none.
+  // Deletes at every NameServer. An empty `cluster` means all. Succeeds if the topic is absent.
   Result<void> delete_topic(std::string_view topic, std::string_view cluster);
 
   const std::vector<std::string>& addresses() const { return addresses_; }
-  // The one that responded last.
+  // The NameServer that responded last.
   const std::string& current() const { return addresses_[current_]; }
 
  private:
@@ -49,7 +49,7 @@ class NameServer {
 
   Connections& connections_;
   const std::vector<std::string> addresses_;
-  std::size_t current_ = 0;  // the one that answered last
+  std::size_t current_ = 0;  // the one that responded last
 };
 
 }  // namespace gantry::client

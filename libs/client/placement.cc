@@ -246,7 +246,7 @@ TopicPlacer::Delay TopicPlacer::take_step(Set& set, const std::string& topic, Pl
   if (next == kJoining || next == kOpen) GANTRY_TRY(check_fits(topic, set.tables.name));
   Delay delay;
   if (next == kJoining) {
-    // A retired set gets its offsets while it is still known that its messages are drained.
+    // A retired set gets its offsets while its messages are still known to be drained.
     GANTRY_TRY(prepare(set, topic, holders,
                        state == kRetired ? StartAt::kFurthestGroup : StartAt::kOwnChoice));
   } else if (next == kOpen) {
@@ -337,7 +337,7 @@ TopicPlacer::Delay TopicPlacer::delay_of_opening(Set& set, const std::string& to
   }
   // A new leader would not have offsets that are not in the log.
   if (set.round.has_new_offsets.contains(topic)) return "the groups' offsets to be stored";
-  // Quotas come last, because a low one could refuse the topics and groups of a new set.
+  // Quotas come last, because a low one could reject the topics and groups of a new set.
   if (!options_.dry_run && !set.round.has_quotas && holders.front() != &set.tables) {
     GANTRY_TRY(
         copy_quotas({connections_, holders.front()->leader}, {connections_, set.tables.leader}));

@@ -22,14 +22,14 @@ namespace gantry::client {
 struct SetLeader {
   std::string name{};
   std::string leader{};     // its address; empty if there is none
-  bool is_closing = false;  // the whole set is being removed, and stops taking messages
+  bool is_closing = false;  // the whole set is being removed, and stops accepting messages
 };
 
 // A topic on one broker set.
 struct PlacedPart {
   std::string set;
   protocol::Placement state = protocol::Placement::kAbsent;
-  std::string waits_for{};  // empty: the state is final
+  std::string waits_for{};  // empty if the state is final
 };
 
 // Whether no set waits for anything.
@@ -39,7 +39,7 @@ bool is_complete(const std::vector<PlacedPart>& parts);
 // returns to leaving if it has unconsumed messages.
 protocol::Placement next_placement(protocol::Placement state, bool is_wanted);
 
-// Why these settings forbid moving the topic's keys to other queues; empty if they do not.
+// Returns why these settings forbid moving the topic's keys to other queues, or an empty string.
 std::string why_settings_fix(const protocol::TopicConfig& topic);
 
 class TopicPlacer {
@@ -55,8 +55,8 @@ class TopicPlacer {
   TopicPlacer(Connections& connections, const Clock& clock, Options options)
       : connections_(connections), clock_(clock), options_(options) {}
 
-  // Begins a round of steps, with all sets of the cluster. A set that does not respond holds up the
-  // topics that it had when it last did; if it never did, all topics.
+  // Begins a round of steps, with all sets of the cluster. An unreachable set blocks the topics
+  // that it had when it last responded, or all topics if it never has.
   void read(const std::vector<SetLeader>& leaders);
 
   // Takes every step toward `wanted` that is possible now, and returns the sets that have the topic
@@ -65,7 +65,7 @@ class TopicPlacer {
   std::vector<PlacedPart> step(const std::string& topic, const Names& wanted);
   // Takes only the steps of leaving and retired sets.
   void watch(const std::string& topic);
-  // Gives a set that has got the topic otherwise the groups, rules and offsets of the other sets.
+  // Copies the other sets' groups, rules and offsets to a set that got the topic by other means.
   Result<void> catch_up(const std::string& topic, const std::string& set, StartAt start);
 
   // Fails, with the remedy, if the set's settings or users would fail the topic's clients or expose
@@ -89,7 +89,7 @@ class TopicPlacer {
     protocol::Placement state = protocol::Placement::kAbsent;
     std::int64_t since_us = 0;
   };
-  // What is known and done in the current round.
+  // A set's state and progress in the current round.
   struct Round {
     std::string problem{};  // why the set takes no part
     bool has_groups = false, has_users = false, has_quotas = false;
@@ -106,7 +106,7 @@ class TopicPlacer {
 
     protocol::Placement state_of(const std::string& topic) const;
   };
-  using Delay = Result<std::string>;  // what a step waits for; empty: nothing
+  using Delay = Result<std::string>;  // what a step waits for, or empty
 
   Result<void> read_groups_once(Set& set);
   // The sets that have the topic, with their groups. Open sets come first, and among them the

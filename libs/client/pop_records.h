@@ -14,7 +14,7 @@
 
 namespace gantry::client {
 
-// The topics to which those timers are due.
+// The prefix of the topics to which those timers are delivered.
 inline constexpr std::string_view kReviveTopicPrefix = "rmq_sys_REVIVE_LOG_";
 
 class PopRecords {
@@ -26,7 +26,7 @@ class PopRecords {
 
     auto operator<=>(const Lease&) const = default;
   };
-  using Leases = std::map<Lease, std::int64_t>;  // with the time at which each ends
+  using Leases = std::map<Lease, std::int64_t>;  // with each lease's end time
 
   enum class Depth : std::uint8_t {
     kNewest,  // the newest 20,000 timers

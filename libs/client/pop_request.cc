@@ -18,7 +18,7 @@ using protocol::ResponseCode;
 
 constexpr std::int32_t kAnyQueue = -1;
 
-// The part of `text` before the separator; `text` keeps what comes after it.
+// Returns the part of `text` before the separator, and leaves the part after it in `text`.
 std::string_view cut(std::string_view& text, char separator) {
   const std::size_t at = text.find(separator);
   const std::string_view part = text.substr(0, at);
@@ -26,9 +26,9 @@ std::string_view cut(std::string_view& text, char separator) {
   return part;
 }
 
-// Brokers describe what they give queue by queue: "retry queue value;retry queue value".
+// Brokers describe a pop's result per queue: "retry queue value;retry queue value".
 struct OfQueue {
-  std::string_view retry;  // "0": of the topic; "1" or "2": of a retry topic of the group for it
+  std::string_view retry;  // "0" for the topic itself; "1" or "2" for the group's retry topic
   std::string_view queue_id;
   std::string_view value;
 };
@@ -49,7 +49,7 @@ std::string topic_of(std::string_view retry, std::string_view group, std::string
   return fmt::format("%RETRY%{}{}{}", group, retry == "1" ? '_' : '+', topic);
 }
 
-// What the messages of one answer have in common.
+// The values that the messages of one response share.
 struct Popped {
   std::string times;  // "popTime invisibleTime reviveQid"
   std::vector<OfQueue> starts;

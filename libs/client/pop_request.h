@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// POP as requests, and what its answers say: a consumer takes messages from whichever queues of a
-// broker have some, and acknowledges each of them. Pure functions.
+// Builds POP requests and parses their responses. A consumer pops messages from any of a broker's
+// queues, and acknowledges each of them. Pure functions.
 #pragma once
 
 #include <chrono>
@@ -16,8 +16,8 @@ namespace gantry::client {
 
 struct PopOptions {
   std::string group;
-  std::int32_t messages_max = 32;  // brokers give no more
-  // How long nobody else gets what was taken. What is not acknowledged by then comes again.
+  std::int32_t messages_max = 32;  // the most that brokers return
+  // How long popped messages are withheld from others. Unacknowledged ones are then redelivered.
   std::chrono::milliseconds invisible{60000};
   // How long the broker may hold a pop that finds nothing.
   std::chrono::milliseconds poll{15000};
@@ -26,15 +26,15 @@ struct PopOptions {
 protocol::Command pop_request(const PopOptions& options, std::string_view topic,
                               std::int64_t now_ms);
 
-// A message that was taken, as its acknowledgement names it.
+// A popped message, as its acknowledgement names it.
 struct PoppedMessage {
-  std::string topic;  // a retry topic of the group when the message has come before
+  std::string topic;  // the group's retry topic if the message is redelivered
   std::int32_t queue_id = 0;
   std::int64_t offset = 0;
   std::string receipt;
 };
 
-// The records are the answer's body. Empty: there was nothing to take.
+// The records are in the response's body. The result is empty if there was nothing to pop.
 Result<std::vector<PoppedMessage>> parse_pop_answer(const protocol::Command& answer,
                                                     const PopOptions& options,
                                                     std::string_view topic,

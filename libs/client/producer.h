@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends messages one after the other and waits for each answer. Chooses queues in turn over all
-// brokers; a send that fails is tried again elsewhere, with a fresh route. Owned by one thread.
+// Sends messages one at a time and waits for each response. Chooses queues round-robin over all
+// brokers. A failed send is retried elsewhere, with a fresh route. Owned by one thread.
 #pragma once
 
 #include <chrono>
@@ -26,7 +26,7 @@ class Producer {
     int attempts = 3;
     std::chrono::milliseconds send_timeout{3000};
     std::chrono::milliseconds route_lifetime{30000};
-    std::uint32_t random = 0;  // makes this producer's message ids its own
+    std::uint32_t random = 0;  // makes this producer's message ids unique
     std::uint32_t pid = 0;
   };
   struct Sent {
@@ -35,12 +35,12 @@ class Producer {
     int attempts = 1;
   };
 
-  // Everything given must outlive the producer.
+  // All arguments must outlive the producer.
   Producer(Connections& connections, NameServer& name_server, Options options,
            const Clock& clock = system_clock());
 
-  // kNotFound: there is no such topic. kUnavailable: no broker that serves it can be reached. A
-  // message that was sent again after a silence may be stored twice, with one message id.
+  // Fails with kNotFound if there is no such topic, and with kUnavailable if all its brokers are
+  // unreachable. A message that is resent after no response may be stored twice, with one id.
   Result<Sent> send(const OutgoingMessage& message);
 
  private:
@@ -57,7 +57,7 @@ class Producer {
   const Clock& clock_;
   protocol::UniqueIdGenerator ids_;
   std::map<std::string, Route, std::less<>> routes_;
-  std::map<protocol::MessageQueue, protocol::MessageQueue> pinned_;  // from wanted to used
+  std::map<protocol::MessageQueue, protocol::MessageQueue> pinned_;  // requested -> used
 };
 
 }  // namespace gantry::client

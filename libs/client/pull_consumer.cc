@@ -19,7 +19,7 @@ namespace {
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 
-// A broker that answers "nothing" faster than this does not hold pulls; it is asked less often.
+// A broker whose empty response comes faster than this lacks long polling, and is asked less often.
 constexpr milliseconds kHeldAtLeast{100};
 constexpr milliseconds kNotHeldPause{200};
 constexpr milliseconds kPushHeartbeatPeriod{30'000};
@@ -53,7 +53,7 @@ PullConsumer::PullConsumer(runtime::Shard& shard, Options options, Events events
       client_(std::make_unique<net::RemotingClient>(shard, nullptr, options_.security)) {}
 
 PullConsumer::~PullConsumer() {
-  // Its end answers every pull with an error; nobody wants to hear of those.
+  // Destroying the client fails every pending pull. Do not report those errors.
   events_ = {};
   heartbeat_.reset();
   for (auto& [name, queue] : queues_) queue.ended = true;
@@ -175,7 +175,7 @@ void PullConsumer::on_answer(Queue& queue, Result<protocol::Command> answer, mic
 
 void PullConsumer::go_on(Queue& queue, const PullResponse& answer, microseconds took) {
   if (answer.kind == PullResponse::Kind::kNothingNew) {
-    // What is to be read up to `stop_at` is gone or was never there.
+    // The messages up to `stop_at` were deleted or never existed.
     if (queue.stop_at) queue.offset = std::max(queue.offset, *queue.stop_at);
     if (took < kHeldAtLeast && !queue.stop_at) {
       pull_later(queue, kNotHeldPause);
@@ -187,7 +187,7 @@ void PullConsumer::go_on(Queue& queue, const PullResponse& answer, microseconds 
   const bool moved = answer.next_offset != queue.offset;
   const bool backwards = answer.next_offset < queue.offset;
   queue.offset = answer.next_offset;
-  if (queue.stop_at && backwards) queue.offset = *queue.stop_at;  // it was truncated
+  if (queue.stop_at && backwards) queue.offset = *queue.stop_at;  // the queue was truncated
   if (moved) {
     pull(queue);
   } else {

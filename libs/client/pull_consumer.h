@@ -37,13 +37,13 @@ struct PulledBatch {
 
 class PullConsumer {
  public:
-  // After a batch: pull on at once, or wait for resume(). Held queues are how an owner that cannot
-  // keep up slows the pulling down.
+  // After a batch, either pull again at once or wait for resume(). An owner that cannot keep up
+  // holds queues to apply backpressure.
   enum class Next : std::uint8_t { kPull, kHold };
 
   struct Events {
     std::function<Next(PulledBatch batch)> on_batch;
-    // A pull failed; it is tried again after `retry_delay`.
+    // A pull has failed. It is retried after `retry_delay`.
     std::function<void(const QueueAddress& queue, const Error& error)> on_error;
     // The queue has been read up to its `stop_at` and is pulled no more.
     std::function<void(const protocol::MessageQueue& queue)> on_end;
@@ -51,12 +51,12 @@ class PullConsumer {
 
   struct Options {
     PullOptions pull;
-    // Not empty: pulls like the Java client's push consumer. Each request commits its offset, and
-    // the broker knows the subscription from a heartbeat.
+    // If set, pulls like the Java client's push consumer. Each request commits its offset, and the
+    // broker knows the subscription from a heartbeat.
     std::string client_id{};
     net::ClientSecurity security{};
     std::chrono::milliseconds retry_delay{1000};
-    // Beyond the time the broker may hold the pull.
+    // Added to the time for which the broker may hold the pull.
     std::chrono::milliseconds answer_timeout{10000};
   };
 
@@ -65,8 +65,8 @@ class PullConsumer {
   PullConsumer(const PullConsumer&) = delete;
   PullConsumer& operator=(const PullConsumer&) = delete;
 
-  // Starts to pull. A queue that is known already only gets its broker's new address.
-  // `stop_at`: nothing at this offset or beyond is of interest.
+  // Starts pulling. For a known queue, only updates the broker's address. Pulling stops at the
+  // offset `stop_at`, exclusive.
   void add(const QueueAddress& queue, std::int64_t offset,
            std::optional<std::int64_t> stop_at = {});
   bool has(const protocol::MessageQueue& queue) const { return queues_.contains(queue); }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One pull as a request, and what its answer says. Pure functions.
+// Builds a pull request and parses its response. Pure functions.
 #pragma once
 
 #include <chrono>
@@ -23,7 +23,7 @@ struct PullOptions {
   std::string expression = "*";
   std::string expression_type = "TAG";
   std::int32_t messages_max = 32;
-  // How long the broker may hold a pull that finds nothing; zero: it answers at once.
+  // How long the broker may hold a pull that finds nothing. With zero, it responds at once.
   std::chrono::milliseconds suspend{15000};
 };
 
@@ -35,7 +35,7 @@ struct PullResponse {
     kFound,        // records
     kNothingNew,   // the end of the queue
     kNoneMatched,  // nothing for this subscription up to next_offset
-    kOffsetMoved,  // the offset was outside the queue; go on at next_offset
+    kOffsetMoved,  // the offset was outside the queue; continue at next_offset
   };
   Kind kind = Kind::kNothingNew;
   std::int64_t next_offset = 0;
@@ -43,7 +43,7 @@ struct PullResponse {
   std::int64_t max_offset = 0;
 };
 
-// The records are the answer's body.
+// The records are in the response's body.
 Result<PullResponse> parse_pull_answer(const protocol::Command& answer, std::string_view who);
 
 }  // namespace gantry::client

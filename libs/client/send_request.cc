@@ -18,7 +18,7 @@ namespace {
 using protocol::RequestCode;
 using protocol::ResponseCode;
 
-// Clients name a template for topics that are made by the first send to them.
+// Clients name a template for topics that their first send creates.
 constexpr std::string_view kDefaultTopic = "TBW102";
 constexpr std::int64_t kDefaultTopicQueueNums = 4;
 
@@ -33,7 +33,7 @@ constexpr std::array kOwnNames = {
     protocol::property::kTimerDelaySec, protocol::property::kTimerDelayMs,
     protocol::property::kShardingKey};
 
-// What clients and brokers note in a message on its way.
+// The properties that clients and brokers add to a message in transit.
 constexpr std::array kNotes = {protocol::property::kOriginMessageId,
                                protocol::property::kProducerGroup,
                                protocol::property::kTransactionCheckTimes,

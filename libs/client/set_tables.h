@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tables of one broker set, as read from its leader. The steps of joining and leaving decide by
-// them, and note their own changes in them. The set may be one of Apache RocketMQ.
+// The tables of one broker set, as read from its leader. The steps of joining and leaving base
+// their decisions on them, and record their changes in them. The set may run Apache RocketMQ.
 #pragma once
 
 #include <map>
@@ -51,8 +51,8 @@ using QueueEnds = std::map<std::int32_t, protocol::TopicOffset>;
 Result<QueueEnds> read_queue_ends(Connections& connections, const SetTables& set,
                                   const std::string& topic);
 
-// The changes of attributes as the protocol takes them: "+key=value,-key". Some can be set only
-// once, so those that stay are left out. `known` is null for a new topic.
+// Returns the attribute changes in the protocol's form: "+key=value,-key". Some attributes can be
+// set only once, so unchanged ones are omitted. `known` is null for a new topic.
 std::string attribute_changes(const protocol::TopicConfig* known,
                               const protocol::TopicConfig& wanted);
 

@@ -125,7 +125,7 @@ Result<std::string> default_switch_target(const std::vector<SiteSet>& sets) {
     is_unfinished = is_unfinished || front->state == SiteState::kSwitching ||
                     front->peer_state == SiteState::kSwitching ||
                     (newest != nullptr && newest->primary_site != front->primary_site);
-    // A set's first era is its creation, and no change of roles.
+    // A set's first era is its creation, which is not a change of roles.
     if (newest == nullptr ||
         std::pair(front->era > 1, front->era_ms) > std::pair(newest->era > 1, newest->era_ms))
       newest = front;

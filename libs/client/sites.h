@@ -40,9 +40,9 @@ struct UnpairedSets {
 };
 UnpairedSets unpaired_sets(const std::vector<SiteSet>& sets);
 
-// Where a switch without a named site goes: to the standby or, if the sets have different
-// primaries or a switch is under way, to the primary of the newest change. Ask once and keep the
-// result, because it changes with the switch. kBusy means that it is not known yet.
+// Returns the target of a switch that names no site: the standby or, if the sets have different
+// primaries or a switch is in progress, the primary of the newest change. Call it once and keep the
+// result, because the switch changes it. kBusy means that it is not known yet.
 Result<std::string> default_switch_target(const std::vector<SiteSet>& sets);
 
 enum class SiteAction : std::uint8_t { kSwitch, kPromote, kDrill, kRejoin };
@@ -51,7 +51,7 @@ struct SetProgress {
   enum class State : std::uint8_t {
     kDone,
     kReady,    // only from check(): the set would accept the change
-    kWaiting,  // try again soon
+    kWaiting,  // retry soon
     kFailed,
   };
   std::string set{};
@@ -96,7 +96,7 @@ class SiteChange {
  private:
   Result<SiteProgress> round(bool only_checks);
   SetProgress step(const SiteSet& set, bool only_checks);
-  // What the set still lacks, or an empty string if the change is complete.
+  // Returns what the set still lacks, or an empty string if the change is complete.
   Result<std::string> remainder(const SiteSet& set) const;
 
   Connections& connections_;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which queues of a topic can be written and read, and where, from its route. Plain values.
+// Derives a topic's writable and readable queues, and their addresses, from its route. Plain
+// values.
 #pragma once
 
 #include <cstdint>
@@ -30,20 +31,20 @@ std::vector<QueueAddress> readable_queues(std::string_view topic,
 
 // The master's address; nullopt when the broker has none at the moment.
 std::optional<std::string> master_address(const protocol::BrokerData& broker);
-// The master's, or that of the member with the smallest id.
+// The master's address, or that of the member with the smallest id.
 std::optional<std::string> any_address(const protocol::BrokerData& broker);
 
-// Hands out queues in turn. Queues of the brokers are interleaved, so that load spreads evenly from
-// the first message on.
+// Yields queues in turn. The brokers' queues are interleaved, so that load spreads evenly from the
+// first message on.
 class RoundRobin {
  public:
   RoundRobin() = default;
   explicit RoundRobin(std::vector<QueueAddress> queues, std::size_t start = 0);
   bool empty() const { return queues_.empty(); }
   const QueueAddress& next();
-  // The next queue of another broker than `avoid`, if there is another one.
+  // Returns the next queue of a broker other than `avoid`, if there is such a broker.
   const QueueAddress& next_avoiding(std::string_view avoid);
-  // The queue all messages with that sharding key go to.
+  // Returns the queue for all messages with that sharding key.
   const QueueAddress& of_key(std::string_view key) const;
   const std::vector<QueueAddress>& all() const { return queues_; }
 
