@@ -18,10 +18,10 @@ constexpr std::size_t kRangesMax = 8;
 
 }  // namespace
 
-// Everything a worker needs: it never touches the reader or the log.
+// Holds all of the worker's inputs and results, so that it never touches the reader or the log.
 struct CatchUpReader::Load {
   struct Piece {
-    LogPosition start;  // of the file
+    LogPosition start;  // the file's first position
     std::shared_ptr<io::File> file;
   };
   std::vector<Piece> pieces;
@@ -37,7 +37,7 @@ struct CatchUpReader::Load {
   void read();
 
  private:
-  // The whole record at `position`, or the reason why there is none.
+  // Reads the whole record at `position`.
   Result<std::string> record_at(LogPosition position);
   const Piece* piece(LogPosition position) const {
     for (const Piece& p : pieces) {
@@ -89,7 +89,7 @@ void CatchUpReader::Load::read() {
     const auto left = file_bytes - position.v % file_bytes;
     position += blank ? left : static_cast<std::int64_t>(bytes->size());
     range.bytes += *bytes;
-    if (blank) continue;  // what follows belongs to it
+    if (blank) continue;  // a blank is sent together with the next record
     range.to = position;
     whole = range.bytes.size();
     if (static_cast<std::int64_t>(whole) >= range_bytes) break;

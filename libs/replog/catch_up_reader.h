@@ -27,7 +27,7 @@ class CatchUpReader {
  public:
   struct Options {
     std::int64_t range_bytes = 512 << 10;
-    std::int64_t bytes_per_second = 256 << 20;  // of all members together
+    std::int64_t bytes_per_second = 256 << 20;  // for all members together
   };
 
   CatchUpReader(runtime::Loop& loop, const LogFiles& files, Clock& clock, Options options);
@@ -35,19 +35,19 @@ class CatchUpReader {
   CatchUpReader(const CatchUpReader&) = delete;
   CatchUpReader& operator=(const CatchUpReader&) = delete;
 
-  // Where the loaded range that begins at `from` ends; nullopt: not loaded.
+  // Returns the end of the loaded range that begins at `from`, or nullopt if none is loaded.
   std::optional<LogPosition> bound(LogPosition from) const;
-  // Loads a range that begins at `from`, a record's start, and lies below `limit`, which is
-  // written. `done` runs on the shard when it is there or cannot be read (logged). Doing nothing
-  // when it is being loaded already.
+  // Loads a range from the record at `from` up to at most `limit`, which must be written. Runs
+  // `done` on the shard when the range is loaded, or after logging a read error. Does nothing if
+  // the range is already being loaded.
   void fetch(LogPosition from, LogPosition limit, const raft::EpochTable& epochs,
              std::function<void()> done);
-  // The bytes of the loaded range as sent to members; false when it is not there any more.
+  // Collects a loaded range in its wire format. Returns false if the range has been evicted.
   bool collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out) const;
   // Discards the loaded ranges. Call it after truncating the log.
   void forget();
 
-  // Hears where a record that a member needs is corrupt or unreadable.
+  // Called with the position of a corrupt or unreadable record that a member needs.
   std::function<void(LogPosition)> on_unreadable;
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far everything is known to be on disk, in store/raft/checkpoint (two checksummed slots).
-// Written every few seconds and at a clean stop; recovery starts from it.
+// The positions up to which the store's files are durable, kept in store/raft/checkpoint (two
+// checksummed slots). Written every few seconds and at a clean stop; recovery starts from it.
 #pragma once
 
 #include <cstdint>
@@ -20,22 +20,22 @@ struct Checkpoint {
   LogPosition index_applied;   // key index, likewise
   LogPosition committed;       // known to be committed by the group, and durable here
   LogPosition index_from;      // older records are in RocketMQ's index files, not in ours
-  // >= 0: the log from here up to the term-start record behind it was written by Apache RocketMQ,
-  // and no snapshot knows that yet.
+  // If not negative, Apache RocketMQ wrote the log from here to the next term-start record, and no
+  // snapshot records that yet.
   LogPosition apache_from{-1};
-  std::string boot_id;                  // of the file system when it was written
-  std::int64_t run = 0;                 // names the WriteMark that belongs to it; 0: none
+  std::string boot_id;                  // FileSystem::boot_id() when written
+  std::int64_t run = 0;                 // identifies the matching WriteMark; 0 if none
   bool clean = false;                   // written by a clean stop: `durable` is the log's end
   bool async_flush = false;             // the group's flush mode when written
-  std::int64_t last_store_time_ms = 0;  // of the last committed record; 0: not known
-  std::uint64_t truncations = 0;  // CheckpointFile::truncations() when it was made; not in the file
+  std::int64_t last_store_time_ms = 0;  // of the last committed record; 0 if unknown
+  std::uint64_t truncations = 0;        // CheckpointFile::truncations() when taken; not stored
 };
 
 class CheckpointFile {
  public:
   static Result<std::unique_ptr<CheckpointFile>> open(io::FileSystem& fs, const std::string& path);
-  // nullopt: none was ever written (a new store, or one of Apache RocketMQ). Log shard, while
-  // nothing saves.
+  // Nullopt if no checkpoint was ever written, as in a new store or one of Apache RocketMQ. Call it
+  // on the log shard, while no save() is running.
   const std::optional<Checkpoint>& value() const { return value_; }
   // Durable when it returns. Any thread, one at a time. Bytes truncated since `checkpoint` was
   // taken are not recorded as durable.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How replicated state gets into the log: a command is the body of a record in the internal command
-// topic. Implemented by the log; used by libs/state. Everything runs on the log shard.
+// Appends changes of the replicated state to the log. A command is the body of a record in the
+// internal topic. Implemented by the log; used by libs/state. Log shard only.
 #pragma once
 
 #include <functional>

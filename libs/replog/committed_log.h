@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Committed log files for a worker thread. Every byte in them belongs to a record or a blank, so
-// anything else is corruption. All calls but the constructor block.
+// Gives a worker thread access to committed log files. Every byte in them belongs to a record or a
+// blank (end-of-file padding); anything else is corruption. All calls but the constructor block.
 #pragma once
 
 #include <functional>
@@ -17,7 +17,7 @@ class Log;
 
 class CommittedLog {
  public:
-  // The files that overlap [from, to). Log shard only.
+  // Covers the files that overlap [from, to). Log shard only.
   CommittedLog(const Log& log, LogPosition from, LogPosition to);
 
   LogPosition begin() const { return files_->begin(); }
@@ -30,21 +30,21 @@ class CommittedLog {
   LogPosition scan(LogPosition from,
                    const std::function<bool(const protocol::RecordView&)>& on_record,
                    const std::function<void(const DamagedRange&)>& on_damage) const;
-  // The verified record, as a view of `buffer`.
+  // Reads and verifies a record. The result points into `buffer`.
   Result<protocol::RecordView> read(LogPosition position, std::int32_t size,
                                     std::string& buffer) const;
 
-  // All corrupt ranges of the file, if one overlaps [from, to). The bounds may lie inside records.
+  // Returns all corrupt ranges of the file if one overlaps [from, to), which may split records.
   std::vector<DamagedRange> find_damage(LogPosition from, LogPosition to) const;
 
-  // Adjacent valid records, with a blank as its 8 bytes.
+  // Adjacent valid records. A blank is represented by its 8-byte header.
   struct Records {
     LogPosition from, to;
     std::string bytes;
   };
-  // The first ones that start in [from, to), up to about 1 MiB. No bytes: there is none.
+  // Reads the first valid records that start in [from, to), up to about 1 MiB. There may be none.
   Records first_records(LogPosition from, LogPosition to) const;
-  // Verifies another member's copy (kCorrupt), writes and syncs it, and reads it back.
+  // Writes and syncs another member's copy, and reads it back. An invalid copy fails with kCorrupt.
   Result<void> overwrite(const Records& records) const;
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long something that waits for a disk or a majority took, counted by size. Owned by whoever
-// measures; one thread.
+// A histogram of latencies, such as those of syncs and commits. Not thread-safe; the code that
+// measures owns it.
 #pragma once
 
 #include <array>

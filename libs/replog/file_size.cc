@@ -12,9 +12,9 @@ namespace gantry::replog {
 namespace {
 
 constexpr Logger kLog("replog");
-constexpr std::int64_t kFilesWanted = 4;  // fewer are full before one of them may go
+constexpr std::int64_t kFilesWanted = 4;  // with fewer, the disk fills before one can be deleted
 constexpr std::int64_t kFilesOfSmallVolume = 8;
-constexpr std::int64_t kBlankBytes = 8;  // must fit behind the last record of a file
+constexpr std::int64_t kBlankBytes = 8;  // must fit after the last record of a file
 
 std::int64_t power_of_two_up_to(std::int64_t bytes) {
   return static_cast<std::int64_t>(
@@ -25,7 +25,7 @@ std::int64_t power_of_two_from(std::int64_t bytes) {
   return static_cast<std::int64_t>(std::bit_ceil(static_cast<std::uint64_t>(bytes)));
 }
 
-// The first positions of the files that are there, ascending.
+// Returns the first positions of the existing files, in ascending order.
 std::vector<std::int64_t> positions(io::FileSystem& fs, const std::string& directory) {
   std::vector<std::int64_t> found;
   const auto entries = fs.list(directory);
@@ -40,7 +40,7 @@ std::vector<std::int64_t> positions(io::FileSystem& fs, const std::string& direc
 
 std::int64_t default_file_bytes(io::FileSystem& fs, const LogOptions& options, bool is_small) {
   if (const auto stored = stored_file_bytes(fs, options.raft_directory)) return *stored;
-  // Of Apache RocketMQ. The length of a single file proves nothing: it may be half a copy.
+  // An Apache RocketMQ store. A single file's length proves nothing: it may be a partial copy.
   const std::vector<std::int64_t> files = positions(fs, options.commit_log_directory);
   if (files.size() > 1) return files[1] - files[0];
   if (!files.empty()) return options.file_bytes;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How large the CommitLog's files are when nobody has chosen a size. It is fixed with the store,
-// and members of a broker set must have the same.
+// Chooses the CommitLog file size if none is configured. The size is fixed when the store is
+// created, and must be equal on all members of a broker set.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +12,14 @@
 
 namespace gantry::replog {
 
-// That of the store that is there. For a new one `options.file_bytes`, unless the volume holds
-// fewer than four such files: then the largest power of two of which it holds eight, so that old
-// files can make room for new ones; but no less than the largest record needs.
-// With `is_small`, a new store gets at most 64 MiB, unless its records need more.
+// An existing store keeps its file size. A new store gets `options.file_bytes`, or with `is_small`
+// at most 64 MiB. If the volume holds fewer than four such files, it gets the largest power of two
+// that fits eight times, so that deleting old files can free space for new ones. The size is never
+// reduced below what the largest record needs.
 std::int64_t default_file_bytes(io::FileSystem& fs, const LogOptions& options,
                                 bool is_small = false);
 
-// What the hard state in `raft_directory` says; nothing if there is none that can be read.
+// Returns the file size in the hard state, or nullopt if `raft_directory` has no readable one.
 std::optional<std::int64_t> stored_file_bytes(io::FileSystem& fs,
                                               const std::string& raft_directory);
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Syncs the log's files off the shard. Several syncs may run at the same time, started at intervals
-// shorter than one sync takes: an append waits for its own sync only, not also for the rest of an
-// earlier one. Everything written in between is covered by the next sync (group commit).
+// Syncs the log's files off the shard. Syncs may overlap: they start at intervals shorter than one
+// sync takes, so an append waits only for its own sync, and not for an earlier one to finish. The
+// next sync covers everything that was written in between (group commit).
 //
-// Owned by Log; used on its shard, the syncs run on threads of the flusher. A failed sync ends the
-// process: the kernel may have dropped the dirty pages, and nothing that was acknowledged may
-// depend on a second try.
+// Owned by Log and used on its shard; the syncs run on the flusher's threads. A failed sync ends
+// the process: the kernel may have dropped the dirty pages, so no acknowledged write may depend on
+// a retry.
 #pragma once
 
 #include <array>
@@ -23,11 +23,11 @@
 
 namespace gantry::replog {
 
-// Handles of its own for files that others write. A failed write-back is reported once to each
-// handle: two threads that sync the same one could each take the other's failure for its own.
+// One thread's private handles to files that other threads write. The kernel reports a write-back
+// error once per handle, so a thread that shared its handle could miss an error.
 class SyncHandles {
  public:
-  // fdatasync of all of them.
+  // Calls fdatasync on each file.
   Result<void> sync(const std::vector<std::shared_ptr<io::File>>& files);
   // Closes the handles of `deleted`, and those of files that nobody else has open.
   void close(const std::vector<std::shared_ptr<io::File>>& deleted);
@@ -44,21 +44,22 @@ class Flusher {
  public:
   static constexpr int kSyncsMax = 3;
   using Files = std::vector<std::shared_ptr<io::File>>;
-  using Fatal = std::function<void(const Error&)>;              // any thread; does not return
-  using Done = std::move_only_function<void(std::int64_t us)>;  // on the shard: how long it took
+  using Fatal = std::function<void(const Error&)>;  // any thread; does not return
+  // on the shard; `us` is the duration
+  using Done = std::move_only_function<void(std::int64_t us)>;
 
   Flusher(runtime::Loop& loop, Clock& clock, Fatal fatal);
-  // Waits for the syncs under way; their Done is not called any more.
+  // Waits for the syncs in flight, without calling their Done.
   ~Flusher();
 
-  // Another sync may begin now. False: one of those under way will end and make it true.
+  // Whether another sync may start now. If not, check again when a sync in flight has finished.
   bool ready() const;
-  // Only when ready(). `done`: what had been written to `files` before this call is on disk.
+  // Requires ready(). `done` runs once all earlier writes to `files` are durable.
   void start(Files files, Done done);
   // Makes every thread close its handles of deleted files, which would keep their disk space. Each
   // thread then passes `deleted` to `closed` on the shard, so the slow last close delays no sync.
   void release(const Files& deleted, const std::function<void(Files)>& closed);
-  // How long the oldest sync has been under way; 0: none is.
+  // How long the oldest sync in flight has been running; 0 if there is none.
   std::int64_t running_us() const;
 
  private:
@@ -83,7 +84,7 @@ class Flusher {
   const Fatal fatal_;
   std::array<Lane, kSyncsMax> lanes_;
   std::int64_t last_start_us_ = 0;
-  std::int64_t mean_us_ = 0;  // of the syncs of late
+  std::int64_t mean_us_ = 0;  // mean duration of recent syncs
   Lifetime lifetime_;
 };
 

@@ -13,7 +13,7 @@ namespace gantry::replog {
 namespace {
 
 constexpr const char* kFileBytes = "fileBytes";
-constexpr char kMemberSeparator = ';';  // the file's lines end with a line feed
+constexpr char kMemberSeparator = ';';  // because a line feed ends the value
 
 void set_members(KeyValueText& text, const char* key, const raft::Membership& membership) {
   if (membership.members.empty()) return;
@@ -35,7 +35,7 @@ Result<raft::Membership> get_members(const KeyValueText& text, const char* key,
   return members;
 }
 
-// Nothing is written that could not be read again.
+// Also runs before a write, so that an unreadable state is never stored.
 Result<void> check(const HardState& state, const std::string& where) {
   if (state.member_uuid.size() == 32 && state.term.v >= 0) return {};
   return make_error(ErrorCode::kCorrupt,

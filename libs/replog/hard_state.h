@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a member must never forget: its identity, its term, its vote, and whether bytes that it has
+// A member's persistent Raft state: its identity, its term, its vote, and whether bytes that it has
 // acknowledged may be missing. Stored in store/raft/hardstate, in two checksummed slots; every
 // change is durable before the member acts on it. Log shard only.
 #pragma once
@@ -29,19 +29,20 @@ struct StandbyState {
 };
 
 struct HardState {
-  std::string member_uuid;  // 32 hex digits, made when the store is created
+  std::string member_uuid;  // 32 hex digits, generated when the store is created
   Term term;
-  std::string voted_for;        // member uuid, empty: no vote in `term`
+  std::string voted_for;        // a member uuid; empty if no vote was cast in `term`
   std::int64_t file_bytes = 0;  // CommitLog file size of the store
   std::int64_t starts = 0;      // how often the store has been started
-  bool recovering = false;      // does not vote by itself until it has caught up with a leader
+  bool recovering = false;      // until it catches up, its vote counts only if all agree
   // As in raft::HardState.
   raft::Membership recovered;
   bool given_up = false;
-  // All voters have proved that they know the secret of the group: whoever does not is refused.
+  // Set once all voters have proved that they know the group's secret. Peers without a proof are
+  // then rejected.
   bool proofs_required = false;
-  // Of the group as it was formed, before any membership record; empty: a group of one, or not
-  // formed yet.
+  // The group's initial membership, which applies before any membership record. Empty for a group
+  // of one, or if the group is not formed yet.
   raft::Membership formed;
   // While this is set, `recovered` is the membership of the group whose log this member copies.
   std::optional<StandbyState> standby;
@@ -50,12 +51,12 @@ struct HardState {
 
 class HardStateFile {
  public:
-  // `created` tells whether the store was new: then `new_uuid` is its member's.
+  // Sets `created` if the store is new. The member then gets `new_uuid` as its identity.
   static Result<std::unique_ptr<HardStateFile>> open(io::FileSystem& fs, const std::string& path,
                                                      std::int64_t file_bytes,
                                                      const std::string& new_uuid, bool* created);
   const HardState& state() const { return state_; }
-  // What the consensus core keeps of it.
+  // Returns the fields that the Raft core uses.
   raft::HardState of_core() const;
   Result<void> save(HardState state);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The internal topic whose records carry what is not a message: term starts, state commands and
-// memberships of the group.
-// Such records are V1 with sysFlag 0xC (so that Apache RocketMQ builds neither queue nor index from
-// them), queue offset 0 and no properties but the checksum; the record's flag tells the kind.
+// The internal topic holds the records that are not messages: term starts, state commands and
+// memberships. Such records are V1 with sysFlag 0xC, so that Apache RocketMQ builds neither queue
+// nor index from them. They have queue offset 0 and no properties but the checksum. The record's
+// flag gives the kind.
 #pragma once
 
 #include <cstdint>
@@ -28,23 +28,23 @@ enum class InternalRecord : std::int32_t {
   kOriginal = 4,  // its body is an earlier record that is still in the deduplication window
 };
 
-// Body of a term-start record, lines key=value.
+// The body of a term-start record, encoded as key=value lines.
 struct TermStart {
   Term term;
   std::string leader_uuid;
   FlushMode flush_mode = FlushMode::kAsync;
-  // Where the term begins: the record itself, or the blank before it when it heads a new file.
-  // -1: written before this was recorded, the record itself.
+  // Where the term begins: at the record, or at the preceding blank if the record starts a new
+  // file. -1 in records that predate this field; their term begins at the record.
   LogPosition start{-1};
-  LogPosition apache_from{-1};  // >= 0: [apache_from, this record) was written by Apache RocketMQ
+  LogPosition apache_from{-1};  // if >= 0, Apache RocketMQ wrote [apache_from, this record)
 
   std::string encode() const;
   static Result<TermStart> decode(std::string_view body);
 };
 
-// The kind of a record of the internal topic; nullopt: a message.
+// Returns the kind of an internal record, or nullopt for a message.
 std::optional<InternalRecord> internal_kind(const protocol::RecordView& record);
-// What a term-start record says about epochs: of the Apache range before it, if any, and its own.
+// Returns a term-start record's epochs: that of the preceding Apache range, if any, and its own.
 std::vector<raft::Epoch> epochs_of(const TermStart& start, LogPosition record_position);
 
 }  // namespace gantry::replog

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The payload of our small state files: lines `key=value`, so that a person can read them.
+// The human-readable payload of the small state files: `key=value` lines.
 #pragma once
 
 #include <map>

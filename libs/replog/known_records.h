@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Remembers what the encoder or the verifier found out about records that are not applied yet, so
-// that the log need not decode them again. Log shard only.
+// Caches the encoder's or verifier's results for records that are not applied yet, so that the log
+// need not decode them again. Log shard only.
 #pragma once
 
 #include <array>
@@ -67,7 +67,7 @@ class KnownRecords {
   static constexpr std::size_t kPlainMax = 32768, kViewsMax = 8192;
 
   std::vector<PlainMessage> plain_;
-  std::size_t taken_ = 0;  // the number of leading entries of plain_ that are no longer needed
+  std::size_t taken_ = 0;  // the number of leading entries of plain_ that were consumed
   std::deque<protocol::RecordView> views_;
 };
 

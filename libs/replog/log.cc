@@ -54,7 +54,7 @@ void Log::die(std::string_view what, const Error& error) const {
 
 Result<void> Log::roll(AppendKind kind) {
   const LogPosition next = files_->file_start(end_) + files_->file_bytes();
-  // A message may only go into the next file when a further one is there as the reserve.
+  // A message may go into the next file only if a further file exists as the reserve.
   const LogPosition needed = next + (kind == AppendKind::kInternal ? 1 : 2) * files_->file_bytes();
   while (files_->end() < needed) GANTRY_TRY(files_->extend());
   const std::int64_t left = next - end_;
@@ -146,8 +146,8 @@ Result<LogPosition> Log::append_internal(InternalRecord kind, std::string_view b
   auto place = GANTRY_TRY(reserve(protocol::encoded_size(fields), AppendKind::kInternal));
   fields.position = place.position;
   fields.store_timestamp_ms = store_time_ms();
-  // After a restart, the store time goes on from the last record. The wall clock tells two starts
-  // from one copy of a store apart.
+  // After a restart, the store time continues from the last record. The wall clock distinguishes
+  // two starts from the same copy of a store.
   fields.born_timestamp_ms =
       kind == InternalRecord::kTermStart ? clock_.wall_ms() : fields.store_timestamp_ms;
   protocol::encode_record(fields, place.data);
@@ -214,7 +214,7 @@ void Log::on_iteration_end() {
   if (leading_ && written_ < end_) uncommitted_.add(end_, clock_.steady_us());
   write_pending();
   if (driver_ != nullptr) driver_->on_written(written_);
-  // What a follower heard to be committed before it was written here.
+  // A follower can learn that records are committed before it has written them.
   if (applied_ < std::min(committed_, written_)) apply_committed();
 }
 
@@ -240,7 +240,7 @@ void Log::write_pending() {
     prepare_next_file();
 }
 
-// The file behind the reserve, in time and off the shard: allocating it waits for the disk.
+// Allocates the file after the reserve in advance. That blocks, so it runs off the shard.
 void Log::prepare_next_file() {
   if (extending_ || !upkeep_ || disk_full_) return;
   extending_ = true;
@@ -284,7 +284,7 @@ void Log::run_sync(const SyncWork& work) {
 std::int64_t Log::sync_running_us() const { return flusher_ ? flusher_->running_us() : 0; }
 
 void Log::on_durable(LogPosition position, std::uint64_t truncations) {
-  // A later sync may have come back before; each covers everything that was written before it.
+  // Syncs can finish out of order. Each covers everything that was written before it started.
   if (truncations == truncations_) durable_ = std::max(durable_, position);
   assert(durable_ <= written_ && written_ <= end_);
   if (flush_due()) request_flush();
@@ -299,7 +299,7 @@ void Log::commit_to(LogPosition position) {
   apply_committed();
 }
 
-// Up to what is written here: nobody may see what this member could still lose by itself.
+// Applies only written records, so that readers never see what a process crash could lose.
 void Log::apply_committed() {
   if (applying_) return;
   const LogPosition before = applied_;
@@ -325,7 +325,7 @@ void Log::count_commits() {
 }
 
 void Log::apply_one(const protocol::RecordView& record) {
-  // In order, once, and only what is committed and cannot be lost with the process.
+  // Records are applied once and in order, and only if they are committed and written.
   assert(record.position >= applied_);
   assert(record.position < committed_ && record.position < written_);
   if (const auto applied = listener_->apply(record); !applied) {
@@ -336,7 +336,7 @@ void Log::apply_one(const protocol::RecordView& record) {
   while (commands_.ready(applied_)) commands_.take()({});
 }
 
-// False: the next record is not in memory.
+// Returns false if the next record is not in memory.
 bool Log::apply_from_memory(LogPosition to) {
   while (applied_ < to) {
     if (const auto run = known_.take_plain(applied_, to);
@@ -364,8 +364,8 @@ bool Log::apply_from_memory(LogPosition to) {
   return true;
 }
 
-// After a restart or a long stay behind: a bounded piece per turn, so that the shard stays
-// responsive.
+// Used after a restart or a long lag. Applies a limited amount per loop iteration, so that the
+// shard stays responsive.
 void Log::apply_from_files(LogPosition to) {
   constexpr std::int64_t kBytesPerIteration = 4 << 20;
   const LogPosition before = applied_;
@@ -385,7 +385,7 @@ void Log::apply_from_files(LogPosition to) {
         return {};
       });
   if (!scan && scan.error().code != ErrorCode::kBusy) die("reading the log failed", scan.error());
-  if (scan && scan->end > applied_) applied_ = scan->end;  // a blank
+  if (scan && scan->end > applied_) applied_ = scan->end;  // skips a blank
   if (applied_ == before) {
     die("a committed record is corrupt",
         {ErrorCode::kCorrupt,
@@ -447,7 +447,7 @@ Result<void> Log::stop() {
   flush_timer_.reset();
   write_pending();
   if (driver_ != nullptr) driver_->on_written(written_);
-  flusher_.reset();  // waits for the syncs under way
+  flusher_.reset();  // waits for the syncs in flight
   upkeep_.reset();
   for (const auto& file : files_->files_in(durable_, written_)) {
     if (auto synced = file->sync(); !synced) die("sync of the log failed", synced.error());

@@ -262,7 +262,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   void run_cold(std::move_only_function<void()> work, LogReader::Retry then) const {
     reader_->run_cold(std::move(work), std::move(then));
   }
-  // As find_record, but waits for the disk; for tools and tests.
+  // Like find_record(), but waits for the disk. For tools and tests.
   Result<std::string> read_record_blocking(LogPosition position) const;
   // Reads raw bytes from the files. It blocks, so only start-up and maintenance use it.
   Result<std::size_t> peek(LogPosition position, std::span<char> out) const;
@@ -415,7 +415,7 @@ class Log final : public CommandLog, private runtime::IterationHook {
   bool created_ = false, same_boot_ = false, leading_ = false, accepting_ = false;
   bool stopping_ = false;
   bool disk_full_ = false;
-  std::string disk_remedy_;  // for the error
+  std::string disk_remedy_;  // advice for the kDiskFull error message
   bool extending_ = false;
   bool applying_ = false, apply_posted_ = false;
   std::unique_ptr<runtime::TaskRunner> upkeep_;

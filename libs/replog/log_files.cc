@@ -33,14 +33,14 @@ Result<std::unique_ptr<LogFiles>> LogFiles::open(io::FileSystem& fs, Options opt
     const auto start = parse_position_file_name(entry.name);
     if (!start) {
       if (entry.is_directory) continue;
-      if (entry.name.ends_with(".tmp")) {  // never got its name
+      if (entry.name.ends_with(".tmp")) {  // left by an unfinished allocation
         GANTRY_TRY(fs.remove(path));
         continue;
       }
       return make_error(ErrorCode::kUnsupported,
                         fmt::format("{}: not a CommitLog file (20 digits); move it away", path));
     }
-    // A file whose allocation was interrupted holds nothing: sizes grow before content comes.
+    // A file whose allocation was interrupted holds no records: writes follow the allocation.
     if (entry.size != file_bytes) {
       const bool last = &entry == &entries.back();
       if (last && entry.size < file_bytes && !log->files_.empty()) {
@@ -166,7 +166,7 @@ void LogFiles::adopt(NextFile next) {
   naming_->end = end();
 }
 
-// Files that were made, but not adopted before a cut; with naming_->mutex.
+// Deletes files that were allocated but not adopted before a truncation. Needs naming_->mutex.
 Result<void> LogFiles::remove_unadopted() {
   const auto entries = GANTRY_TRY(fs_.list(options_.directory));
   for (const io::DirectoryEntry& entry : entries) {
@@ -243,7 +243,7 @@ Result<void> LogFiles::restart_at(LogPosition begin) {
   const std::lock_guard lock(naming_->mutex);
   ++naming_->truncations;
   GANTRY_TRY(remove_unadopted());
-  // From the newest on: what a crash in between leaves is a log without gaps.
+  // Delete the newest file first, so that a crash leaves a log without gaps.
   while (!files_.empty()) {
     GANTRY_TRY(fs_.remove(files_.back().file->path()));
     files_.pop_back();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of Log that a follower uses, and what a driver needs to send the log to others.
+// The part of Log that followers use, and that the driver uses to send the log to other members.
 #include <fmt/core.h>
 
 #include <cassert>
@@ -15,11 +15,11 @@ constexpr Logger kLog("replog");
 }
 
 Result<void> Log::ensure_capacity(LogPosition end) {
-  // As for messages of a leader: one file stays in reserve.
+  // Keep one file in reserve, as a leader does for messages.
   const LogPosition needed = files_->file_start(end) + 2 * files_->file_bytes();
   while (files_->end() < needed) {
     if (const auto made = files_->extend(); !made) {
-      // The reserve is there for what must not be refused: what the group has decided on.
+      // The leader's records must not be rejected, so they may use the reserve.
       if (files_->end() >= end) return {};
       return made;
     }
@@ -72,7 +72,7 @@ Result<void> Log::truncate(LogPosition position) {
   durable_ = std::min(durable_, position);
   sync_asked_ = std::min(sync_asked_, position);
   flush_to_ = std::min(flush_to_, position);
-  // A step that was written down behind it has not happened.
+  // Undo any clock step that was recorded in the truncated range.
   store_clock_.heard(store_time_at_end());
   return {};
 }
@@ -139,7 +139,7 @@ void Log::collect(LogPosition from, LogPosition to, std::vector<io::Slice>& out)
   while (from < to) {
     const std::string_view piece = cache_.at(from);
     if (piece.empty()) {
-      // Behind a blank's head the next bytes are those of the next file.
+      // A blank has only its header in the cache, so continue with the next file.
       from = files_->file_start(from) + files_->file_bytes();
       continue;
     }

@@ -111,7 +111,7 @@ class Verifier {
     return {};
   }
 
-  // Every term start in the bytes must have been announced, and the other way round.
+  // The term starts in the bytes must match the announced epochs exactly.
   Result<void> check_epochs() const {
     for (const raft::Epoch& epoch : found_) {
       if (epoch.start >= range_.from && std::ranges::find(sent_, epoch) == sent_.end()) {

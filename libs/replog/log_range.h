@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A piece of the log on its way between members: [from, to) as records, with a blank as its 8
-// bytes. A range never ends behind a blank. Pure.
+// Verifies a log range [from, to) in the format that members send: whole records, with a blank
+// (end-of-file padding) cut to its 8-byte header. A range never ends with a blank. Pure.
 #pragma once
 
 #include <optional>
@@ -28,14 +28,14 @@ struct LogRange {
   };
   std::vector<Run> runs;
   std::vector<raft::MembershipLog::Entry> memberships;
-  std::vector<raft::Epoch> epochs;  // that start in it
+  std::vector<raft::Epoch> epochs;  // the epochs that start in the range
   std::int64_t last_store_time_ms = 0;
-  std::optional<FlushMode> flush_mode;  // of the last term that starts in it
+  std::optional<FlushMode> flush_mode;  // of the last term that starts in the range
 };
 
-// Checks that `bytes` is [from, to) of a log: lengths, positions, checksums, blanks, and that the
-// term-start records say what `epochs` (as sent beside it) says. kCorrupt names the first thing
-// that does not fit. `epochs_before`: of the log below `from`, as the sender has it.
+// Checks that `bytes` is [from, to) of a log: lengths, positions, checksums and blanks. The
+// term-start records must match `epochs`, which were sent with the bytes. Fails with kCorrupt at
+// the first mismatch. `apache_before`: Apache RocketMQ wrote the records before those epochs.
 Result<LogRange> verify_range(std::string_view bytes, LogPosition from, LogPosition to,
                               std::int64_t file_bytes, const std::vector<raft::Epoch>& epochs,
                               bool apache_before, FindFacts find_facts);

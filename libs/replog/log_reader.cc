@@ -21,7 +21,7 @@ LogReader::LogReader(runtime::Loop& loop, const LogFiles& files, std::size_t cac
       cold_(loop.make_worker("cold-read")) {}
 
 LogReader::~LogReader() {
-  stopping_ = true;  // what is queued ends at once
+  stopping_ = true;  // queued reads return at once
   lifetime_.end();
   cold_.reset();
 }
@@ -107,7 +107,7 @@ Result<std::string_view> LogReader::read(LogPosition position, std::size_t size,
     const BlockPlace place = place_of(position);
     const auto valid = static_cast<std::size_t>(std::min(place.end, written) - place.start);
     const auto skip = static_cast<std::size_t>(position - place.start);
-    // Not all that is valid: the newest block may grow faster than it can be fetched.
+    // Require only the requested bytes: the newest block may grow faster than it can be fetched.
     auto block = GANTRY_TRY(load(place, std::min(valid, skip + size), valid, status));
     if (*status == Status::kWouldBlock) return std::string_view{};
     if (block->valid <= skip) {
@@ -159,7 +159,7 @@ void LogReader::fetch(LogPosition position, std::size_t size, LogPosition writte
   start_fetches();
 }
 
-// Not more at a time than the cache holds, however many requests wait.
+// Limits the blocks in flight to about the cache's capacity, however many requests wait.
 void LogReader::start_fetches() {
   while (!fetches_.empty() && blocks_on_their_way_ <= blocks_max_) {
     Fetch next = std::move(fetches_.front());

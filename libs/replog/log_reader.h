@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads records below the tail cache: through a small cache of blocks, without waiting for the disk
-// on the shard. Data that is not in the page cache is fetched by a cold-read thread and asked for
-// again. Records read from disk are verified; a corrupt one is never returned. Log shard only.
+// Reads log bytes that have left the tail cache, through a small block cache. The shard never waits
+// for the disk: a cold-read thread fetches data that is not in the page cache, and the caller
+// retries. Log verifies the records read here, and never returns a corrupt one. Log shard only.
 #pragma once
 
 #include <atomic>
@@ -33,28 +33,28 @@ class LogReader {
   LogReader& operator=(const LogReader&) = delete;
 
   enum class Status : std::uint8_t { kOk, kWouldBlock };
-  // The bytes [position, position + size), all below `written` and in one file. The view is valid
-  // until the next call. kWouldBlock: call fetch() with the same range and try again later.
+  // Reads [position, position + size), which must be below `written` and within one file. The view
+  // is valid until the next call. On kWouldBlock, call fetch() with the same range and retry.
   Result<std::string_view> read(LogPosition position, std::size_t size, LogPosition written,
                                 Status* status);
   // Like read(), but stops at the end of the first block. Returns no bytes instead of failing.
   CachedBytes read_shared(LogPosition position, std::size_t size, LogPosition written);
-  // Brings the blocks of the range into the cache from another thread, then posts `retry` (not
-  // once the reader is gone). An I/O error may pass, so it is never reported as a corrupt record:
-  // `retry` comes after a pause, and read() returns kWouldBlock again.
+  // Loads the range into the cache on another thread, then posts `retry` unless the reader is
+  // destroyed. An I/O error may be transient, so it is never reported as a corrupt record: `retry`
+  // runs after a pause, and read() returns kWouldBlock again.
   void fetch(LogPosition position, std::size_t size, LogPosition written, Retry retry);
-  // Whether read() finds the range in the cache of blocks.
+  // Whether the range is in the block cache.
   bool has(LogPosition position, std::size_t size) const;
-  // Runs `work` on the cold-read thread, then posts `then` (not once the reader is gone).
+  // Runs `work` on the cold-read thread, then posts `then` unless the reader is destroyed.
   void run_cold(std::move_only_function<void()> work, Retry then = {});
-  // Forgets blocks below a position (retention), or with bytes at and beyond it (truncation).
+  // Drop the blocks below `position` (retention), or with bytes from `position` on (truncation).
   void forget_below(LogPosition position);
   void forget_from(LogPosition position);
   void forget(LogPosition from, LogPosition to);
   // Runs `retry` after a pause.
   void retry_later(Retry retry);
 
-  // Hears of blocks that cannot be fetched completely.
+  // Called for each block that cannot be fetched completely.
   std::function<void(LogPosition from, LogPosition to)> on_unreadable;
 
  private:
@@ -80,7 +80,7 @@ class LogReader {
     Retry retry;
   };
 
-  // Blocks are counted within their file: none crosses a file's end, whatever the file size.
+  // Blocks are aligned within their file, so none crosses a file's end, whatever the file size.
   struct BlockPlace {
     std::int64_t number = 0;
     LogPosition start, end;
@@ -101,14 +101,14 @@ class LogReader {
   Lru lru_;  // newest first
   std::unordered_map<std::int64_t, Lru::iterator> blocks_;
   std::vector<std::shared_ptr<char[]>> spare_;
-  std::string joined_;         // for ranges over several blocks
-  std::deque<Fetch> fetches_;  // that have not started
+  std::string joined_;         // buffer for ranges that span several blocks
+  std::deque<Fetch> fetches_;  // not started yet
   std::size_t blocks_on_their_way_ = 0;
   std::vector<Retry> failed_;
   std::unique_ptr<runtime::Timer> retry_timer_;
 
   std::uint64_t truncations_ = 0;       // fetches begun before a truncation are discarded
-  std::atomic<bool> stopping_ = false;  // the cold reader ends what waits
+  std::atomic<bool> stopping_ = false;  // makes the cold-read thread skip queued reads
   Lifetime lifetime_;
   std::unique_ptr<runtime::TaskRunner> cold_;
 };

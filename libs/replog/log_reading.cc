@@ -70,7 +70,7 @@ Result<protocol::RecordView> Log::read_record(LogPosition position, std::size_t 
 
 Result<protocol::RecordView> Log::read_in_run(Run record, LogPosition run_end,
                                               bool* would_block) const {
-  // Damaged queue entries can make any range.
+  // Corrupt queue entries can yield any range.
   const bool is_run = record.size <= RunReader::kRunBytesMax && record.end() <= run_end &&
                       std::cmp_less_equal(run_end - record.position, RunReader::kRunBytesMax);
   if (!is_run || record.position < files_->begin() || run_end > applied_) {
@@ -138,7 +138,7 @@ Result<protocol::RecordView> Log::verify_stored(std::string_view bytes, LogPosit
 }
 
 void Log::prefetch(LogPosition position, std::size_t size) const {
-  constexpr std::size_t kLineBytes = 64, kBytesMax = 512;  // the processor foresees the rest
+  constexpr std::size_t kLineBytes = 64, kBytesMax = 512;  // the CPU prefetches the rest itself
   const std::string_view cached = cache_.at(position).substr(0, std::min(size, kBytesMax));
   for (std::size_t at = 0; at < cached.size(); at += kLineBytes) __builtin_prefetch(&cached[at]);
 }
@@ -187,7 +187,7 @@ Result<protocol::RecordView> Log::find_record(LogPosition position,
 
 namespace {
 
-constexpr std::size_t kHeadBytes = 76;  // up to the store time behind an IPv6 born host
+constexpr std::size_t kHeadBytes = 76;  // through the store time, with an IPv6 born host
 
 std::int64_t store_time_in(std::string_view head) {
   const auto sys_flag = load_be<std::int32_t>(head.data() + protocol::kSysFlagAt);
@@ -197,7 +197,7 @@ std::int64_t store_time_in(std::string_view head) {
 
 }  // namespace
 
-// Of the last record, whether committed or not.
+// Returns the store time of the last record, whether committed or not.
 std::int64_t Log::store_time_at_end() const {
   std::int64_t time_ms = last_store_time_ms_;
   for (LogPosition at = applied_; at < end_;) {
@@ -224,7 +224,7 @@ std::optional<std::int64_t> Log::find_store_time_ms(LogPosition position,
   return std::nullopt;
 }
 
-// The first `size` bytes at a position, where a record may begin.
+// Reads the first `size` bytes at `position`, which may or may not be the start of a record.
 Result<std::string_view> Log::find_head(LogPosition position, std::size_t size,
                                         std::optional<Missing>* missing) const {
   missing->reset();
@@ -251,7 +251,7 @@ void Log::fetch(LogPosition position, std::size_t size, LogReader::Retry retry) 
 }
 
 void Log::fetch(RunsToFetch runs, LogReader::Retry retry) const {
-  // A damaged queue entry may point at bytes that can still change.
+  // A corrupt queue entry may point at bytes that can still change.
   std::erase_if(runs.needed, [&](const Run& run) { return run.end() > applied_; });
   if (!runs.needed.empty()) retry = paused_by_repair(runs.needed.front(), std::move(retry));
   runs_->fetch(runs, written_, std::move(retry));

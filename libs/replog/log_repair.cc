@@ -115,7 +115,7 @@ void LogRepair::step() {
     write_error_.clear();
     sources_.clear();
   } else if (!is_writing_) {
-    // This member is asked too, because a read error may have passed.
+    // This member is asked too, because a read error may have been transient.
     for (const raft::Member& member : replica_.core().membership().members) ask(member.id);
     if (ask_other_site) ask(kOtherSite);
   }
@@ -189,7 +189,7 @@ void LogRepair::serve(const raft::MemberId& member, LogPosition from, LogPositio
   using enum RepairMessage::Kind;
   if (from < log_.begin()) return send(member, {kTrimmed, from, to});
   if (from >= log_.end()) return send(member, {kNoCopy, from, to});
-  // Uncommitted bytes may differ from those that the member needs. It asks again.
+  // Uncommitted bytes may differ from those that the member needs. It will retry.
   const bool knows_all = std::min(to, log_.end()) <= log_.committed();
   if (from >= log_.committed() || !serving_.insert(member).second) return;
   read_copy(from, to, [this, member, from, to, knows_all](const CommittedLog::Records& found) {
@@ -242,7 +242,7 @@ std::optional<std::string_view> LogRepair::awaited(const Damage& damage) const {
   const auto found = std::ranges::find_if(
       members, [&](const raft::Member& member) { return !damage.lacking.contains(member.id); });
   if (found != members.end()) return found->address;
-  // Only the primary may give up a record.
+  // Only the primary may declare a record lost.
   if (replica_.is_standby() || (ask_other_site && !damage.lacking.contains(kOtherSite)))
     return kOtherSite;
   return std::nullopt;
@@ -255,7 +255,7 @@ bool LogRepair::is_pending(LogPosition from, LogPosition to) const {
       (suspects_.size() == kSuspectsMax && !checked_.contains({from, to}))) {
     return true;
   }
-  // What others have trimmed is soon trimmed here, and may then be read from the bucket.
+  // A range that others have trimmed is soon trimmed here, and may then be read from the bucket.
   return any_in(from, to, [&](const Damage& damage) {
     return !damage.is_accepted && (damage.is_trimmed_elsewhere || awaited(damage));
   });

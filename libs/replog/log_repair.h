@@ -44,27 +44,27 @@ class LogRepair {
   void read_copy(LogPosition from, LogPosition to,
                  const std::function<void(const CommittedLog::Records&)>& done);
 
-  // Another member may still supply a part of the range.
+  // Whether another member may still supply a part of the range.
   bool is_pending(LogPosition from, LogPosition to) const;
-  // A part of the range is corrupt, and no operator has accepted its loss.
+  // Whether a part of the range is corrupt, and no operator has accepted its loss.
   bool is_damaged(LogPosition from, LogPosition to) const;
-  // Readers must not skip the range: it is pending, or its loss needs consent.
+  // Whether readers must wait for the range, because it is pending or its loss needs consent.
   bool blocks_readers(LogPosition from, LogPosition to) const;
   // Whether readers wait for accept_loss() before they skip records that no member has.
   std::function<bool()> needs_consent = [] { return false; };
-  // Gives up the ranges of which no member has a copy. Returns how many there are.
+  // Accepts the loss of the ranges of which no member has a copy. Returns how many there are.
   std::size_t accept_loss();
   bool has_accepted_loss(LogPosition from, LogPosition to) const;
   std::vector<DamagedRange> accepted_losses() const;
 
-  // For the operator. Empty: nothing is left to repair or to accept.
+  // Describes the problem for the operator. Empty if nothing is left to repair or to accept.
   std::string problem() const;
   std::int64_t damaged_bytes() const;
   std::int64_t repairs() const { return repairs_; }
 
-  // The thread of all repairs.
+  // The thread that runs all repairs.
   runtime::TaskRunner& worker();
-  // For a disk that does not take a repair. At most once a minute.
+  // Used when a repair cannot be written to the disk. Acts at most once a minute.
   void transfer_leadership();
 
  private:
@@ -91,7 +91,7 @@ class LogRepair {
   void write(const raft::MemberId& source, CommittedLog::Records records);
   bool any_in(LogPosition from, LogPosition to, const auto& predicate) const;
   void note_lack(const raft::MemberId& source, const RepairMessage& message);
-  // Names a source that may have a copy. Without one, the range is lost.
+  // Returns a source that may still have a copy. If there is none, the range is lost.
   std::optional<std::string_view> awaited(const Damage& damage) const;
 
   Replica& replica_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of Log that runs once: opening, recovery, the first record of the term.
+// The part of Log that runs at start-up: opening the files and recovery.
 #include <fmt/core.h>
 
 #include "base/rare_branch.h"
@@ -58,8 +58,9 @@ std::unexpected<Error> loss_needs_consent(const LogFiles& files, const DamagedRa
 
 }  // namespace
 
-// Rule 2. What a member acknowledged is in its page cache (ASYNC_FLUSH) or on its disk; the former
-// survives the process if the volume stays attached, the latter survives the machine.
+// Explains why acknowledged bytes may be lost. They were in the page cache (ASYNC_FLUSH) or on
+// disk. The cache survives a process crash if the volume stays attached; the disk survives a
+// reboot.
 std::string Log::possible_loss(const ScanResult& scan) const {
   const auto& checkpoint = last_checkpoint();
   const LogPosition known = checkpoint ? checkpoint->durable : LogPosition(0);
@@ -70,7 +71,7 @@ std::string Log::possible_loss(const ScanResult& scan) const {
   if (scan.end < known) {
     return fmt::format("the log ends at {} although {} was synced", scan.end.v, known.v);
   }
-  // Torn by the end of the process, or rotten: only the former was never acknowledged.
+  // The end is torn by a crash, or corrupt. Corrupt bytes may have been acknowledged.
   if (scan.garbage_behind_end)
     return fmt::format("the log's end does not verify ({})", scan.end_reason);
   if (created_ || (checkpoint && checkpoint->clean)) return {};
@@ -98,7 +99,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   bool stopped = false, behind_hole = false;
   std::optional<std::int64_t> kept_ms;  // the store time of the last record that stays
   ScanOptions options;
-  // The files may end before that: a snapshot was being installed in their place.
+  // The files may end before `from` if a snapshot installation was interrupted.
   options.from = std::min(std::max(from, files_->begin()), files_->end());
   options.record_bytes_max = options_.stored_bytes_max();
   if (last_checkpoint()) options.durable = last_checkpoint()->durable;
@@ -108,13 +109,13 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
     if (!alone || loss.to <= options_.accepted_loss_end) return;
     if (!unaccepted) unaccepted = loss;
     unaccepted->to = loss.to;
-    stopped = true;  // the indexes must not get ahead of records that may come back
+    stopped = true;  // the indexes must not get ahead of records that may be restored
   };
   options.on_damage = [&](const DamagedRange& d) {
     kLog.warn("the log is corrupt from={} to={} reason={}", d.from.v, d.to.v, d.reason);
     // Others may have joined since the snapshot.
     if (!std::exchange(has_damage, true)) always_alone = alone;
-    // Others can be asked: nothing behind a hole counts.
+    // Other members can resend the log, so discard everything after a hole.
     if (!always_alone) stopped = behind_hole = true;
     if (d.to > indexed && (seems_whole || marked_end_ || d.from < options.durable)) note_loss(d);
   };
@@ -126,7 +127,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
         if (!behind_hole) kept_ms = record.store_timestamp_ms;
         if (internal_kind(record) == InternalRecord::kMembership) {
           auto body = GANTRY_TRY(raft::Membership::decode(record.body));
-          // Of a group that has begun again since then: it says nothing any more.
+          // Ignore the membership of a group that a recovery has since replaced.
           const raft::Kinship kin =
               raft::kinship(result.memberships.all().front().membership, body);
           if (kin == raft::Kinship::kSame || kin == raft::Kinship::kNewer) {
@@ -145,10 +146,10 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   if (scan->end < stored_end) note_loss({scan->end, stored_end, "its end is missing"});
   if (unaccepted) return loss_needs_consent(*files_, *unaccepted);
   result.loss = possible_loss(*scan);
-  LogPosition end = scan->records_end;  // a blank with nothing behind it belongs to no term yet
+  LogPosition end = scan->records_end;  // a trailing blank belongs to no term yet
   if (!always_alone && !scan->damaged.empty()) {
     end = scan->damaged.front().from;
-    // After a power cut, a hole in unsynced bytes is no corruption.
+    // After a power cut, a hole in unsynced bytes is not corruption.
     const LogPosition stored =
         seems_whole ? scan->records_end : std::min(options.durable, scan->records_end);
     if ((options_.recreates_files || hard_state_->state().standby) && end < stored) {
@@ -157,7 +158,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   }
   const bool has_lost_writes = marked_end_ && scan->end < *marked_end_;
   if (marked_end_ && result.loss.empty()) {
-    // The mark stays valid whenever this start is interrupted.
+    // Keep the mark valid, in case this start is interrupted.
     run_ = last_checkpoint()->run;
     mark_.set(end);
   }
@@ -178,7 +179,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
   applied_ = committed_ = stopped ? applied : end;
   durable_ = last_checkpoint() ? std::min(last_checkpoint()->durable, end) : LogPosition(0);
   if (flush_mode_ == FlushMode::kSync) {
-    // What is served as committed from here on must not need the page cache that it was read from.
+    // Recovery may have read unsynced records. Sync them before they are served as committed.
     for (const auto& file : files_->files_in(durable_, end_)) GANTRY_TRY(file->sync());
     durable_ = end_;
   }
@@ -193,7 +194,7 @@ Result<RecoveredLog> Log::recover(LogPosition from, EpochTable epochs,
 }
 
 Result<void> Log::start(LogDriver& driver) {
-  // Only now, when a possible loss is in the hard state.
+  // Reset the mark only after any possible loss has been saved in the hard state.
   mark_.begin(run_, written_);
   // The current file and one in reserve.
   while (files_->end() < files_->file_start(end_) + 2 * files_->file_bytes()) {

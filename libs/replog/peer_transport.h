@@ -17,8 +17,8 @@ namespace gantry::replog {
 class PeerTransport {
  public:
   virtual ~PeerTransport() = default;
-  // `bytes` travel beside the message: records of an append, the state of a snapshot. They are
-  // valid during the call only.
+  // `bytes` is the payload: an append's records, or snapshot data. It is valid only during the
+  // call.
   virtual void send(const raft::Member& to, const raft::Message& message,
                     std::span<const io::Slice> bytes) = 0;
   // Dropped if the member is not connected, or runs a release without repairs.
@@ -26,8 +26,8 @@ class PeerTransport {
                            std::string_view /*bytes*/) {}
   // Sends queued messages now, instead of at the end of the loop iteration.
   virtual void flush() {}
-  // Whether the member takes a state snapshot in pieces; nullopt: it is not connected. Earlier
-  // releases take it as one message only.
+  // Whether the member accepts a snapshot in pieces; nullopt if it is not connected. Earlier
+  // releases accept a snapshot only as one message.
   virtual std::optional<bool> takes_pieces(const raft::MemberId& to) const = 0;
 };
 

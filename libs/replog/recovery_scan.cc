@@ -22,8 +22,8 @@ class Window {
   Window(const LogFiles& files, const ScanOptions& options)
       : files_(files), limit_(options.to), skips_errors_(options.skips_read_errors) {}
 
-  // Bytes from `position` to the end of its file or the window, at least `need` unless the file or
-  // the limit ends before.
+  // Returns the bytes from `position` to the end of its file or of the window. These are at least
+  // `need`, unless the file or the limit ends earlier.
   Result<std::string_view> at(LogPosition position, std::size_t need) {
     const LogPosition file_end = files_.file_start(position) + files_.file_bytes();
     const LogPosition stop = std::min({file_end, limit_, files_.end()});
@@ -122,7 +122,7 @@ class Scanner {
     std::optional<protocol::RecordView> record;
     std::int64_t blank_bytes = 0;
     bool zero = false;        // eight zero bytes: nothing was written here
-    bool maybe_more = false;  // ... but bytes that are not zero follow
+    bool maybe_more = false;  // with `zero`: nonzero bytes follow
     std::string reason;
   };
 
@@ -181,7 +181,8 @@ class Scanner {
       auto synced = any_nonzero_before(position, options_.durable);
       if (!synced || *synced) return synced;
     }
-    // Only the next 64 KiB and the next file's head: what a torn or reordered write can leave.
+    // A torn or reordered write can leave bytes only in the next 64 KiB or at the next file's
+    // start.
     auto bytes = GANTRY_TRY(window_.at(position, 64 << 10));
     if (!all_zero(bytes.substr(0, 64 << 10))) return true;
     const LogPosition next = files_.file_start(position) + files_.file_bytes();
@@ -201,7 +202,7 @@ class Scanner {
     return false;
   }
 
-  // The next position, in this or the following files, where a valid record starts.
+  // Finds the next position, in this or the following files, where a valid record starts.
   Result<std::optional<LogPosition>> resynchronise(LogPosition from) {
     LogPosition position = from;
     const LogPosition limit = std::min(files_.end(), options_.to);
@@ -215,11 +216,11 @@ class Scanner {
         const LogPosition next = files_.file_start(position) + files_.file_bytes();
         if (position + static_cast<std::int64_t>(Window::kBytes) < next &&
             bytes.size() < Window::kBytes) {
-          // The rest of a window: look on.
+          // Only the window's remainder was zero, so keep searching.
         } else if (next >= limit) {
           return std::optional<LogPosition>{};
         } else {
-          position = next;  // nothing unsynced lies behind so many zeros but the next file
+          position = next;  // after so many zeros, only the next file can hold unsynced data
           continue;
         }
       }
@@ -236,7 +237,7 @@ class Scanner {
     return std::optional<LogPosition>{};
   }
 
-  // Where (size, magic) of a record or blank may begin.
+  // Finds the next offset where the (size, magic) header of a record or blank may begin.
   static std::optional<std::size_t> find_magic(std::string_view bytes) {
     for (std::size_t i = 4; i + 4 <= bytes.size(); ++i) {
       const void* hit = std::memchr(bytes.data() + i, 0xDA, bytes.size() - i - 3);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What members send each other to repair a corrupt log (docs/internals/protocol/peer.md#repairs).
+// The message that members exchange to repair a corrupt log
+// (docs/internals/protocol/peer.md#repairs).
 #pragma once
 
 #include <cstdint>
@@ -9,10 +10,10 @@
 namespace gantry::replog {
 
 struct RepairMessage {
-  // The numbers are sent.
+  // The values are part of the wire format.
   enum class Kind : std::uint8_t {
-    kRequest = 1,  // for the records that start in the range
-    kRecords = 2,  // the body has the range's records, with a blank as its 8 bytes
+    kRequest = 1,  // asks for the records that start in the range
+    kRecords = 2,  // the body has the range's records, with a blank cut to 8 bytes
     kNoCopy = 3,   // no valid record starts in the range
     kTrimmed = 4,  // the sender's log begins after the range
   };

@@ -24,8 +24,8 @@ Error not_leading() {
   return {ErrorCode::kUnavailable, "this member is not the leader of its broker set any more"};
 }
 
-// This member might have cut corrupt records off its log. A member that still has them should win
-// the election. Returns true if `message` would help elect one that lacks them.
+// This member might have truncated its log at a corrupt record. A member that still has the records
+// should win the election. Returns true if `message` would help elect one that lacks them.
 bool elects_without_truncated_records(const raft::Message& message, Log& log) {
   if (const auto* request = std::get_if<raft::VoteRequest>(&message.body)) {
     return log.truncated_tail().exceeds(request->log.end);
@@ -508,8 +508,8 @@ void Replica::install(const raft::InstallSnapshot& install, const io::Spool& sna
   if (const auto done = listener_.install_snapshot(install.begin, snapshot); !done) {
     log_.die("installing a snapshot of the leader failed", done.error());
   }
-  // The first file comes last. Its name says that the state has everything before it, so a member
-  // that stops earlier must start without a log.
+  // Create the first log file last. Its name implies that the state covers everything before it, so
+  // a member that crashes earlier must start without a log.
   if (const auto done = log_.ensure_capacity(install.begin); !done) {
     log_.die("no disk space for the leader's log", done.error());
   }

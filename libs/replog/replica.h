@@ -53,11 +53,11 @@ struct ReplicaOptions {
   runtime::WorkPool* pool = nullptr;  // verifies large appends; null means that the shard does
 };
 
-// What a standby shows in place of a Raft leader and term.
+// The values that a standby reports in place of a Raft leader and term.
 struct StandbyView {
-  raft::MemberId leader{};  // the primary's; empty if requests cannot be forwarded to it
+  raft::MemberId leader{};  // the primary's leader; empty if requests cannot be forwarded to it
   Term term{};
-  raft::MemberId front{};  // the member that speaks for this site until the site has a leader
+  raft::MemberId front{};  // the member that represents this site until the site has a leader
   Term front_term{};
   bool operator==(const StandbyView&) const = default;
 };

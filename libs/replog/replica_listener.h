@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a replica reports to the storage above it, and requests from it. Log shard only. A listener
+// A replica's notifications and requests to the storage layer above it. Log shard only. A listener
 // must not call back into the replica.
 #pragma once
 
@@ -16,19 +16,20 @@ class ReplicaListener {
   using SnapshotDone = std::move_only_function<void(Result<SnapshotImagePtr>)>;
 
   virtual ~ReplicaListener() = default;
-  // This member leads and everything before its term is applied here: it may decide.
+  // This member is the leader, and has applied all earlier terms. It may accept writes.
   virtual void on_leading(Term term) = 0;
-  // It does not any more. What it appended and saw no commit of may vanish.
+  // This member has lost leadership. Its uncommitted appends may be truncated.
   virtual void on_following() = 0;
-  // Role, leader, term or membership are not what they were.
+  // The role, leader, term or membership has changed.
   virtual void on_raft_changed() = 0;
-  // The state at a position from `at_least` on, all of it committed, for members whose log cannot
-  // be filled otherwise. `done` runs on the shard, now or later, or never when the listener ends.
+  // Provides a snapshot of the committed state at or after `at_least`, for members that cannot
+  // catch up from the log. `done` runs on the shard, at once or later, unless the listener is
+  // destroyed.
   virtual void provide_snapshot(LogPosition at_least, SnapshotDone done) = 0;
-  // An empty place for a snapshot that is about to arrive.
+  // Returns an empty spool for an incoming snapshot.
   virtual io::Spool make_spool() = 0;
-  // Replaces everything derived from the log by `snapshot`, durably; the log is empty then and goes
-  // on at `begin`. Blocks.
+  // Durably replaces all state derived from the log with `snapshot`. The log is empty at that
+  // point, and continues at `begin`. Blocks.
   virtual Result<void> install_snapshot(LogPosition begin, const io::Spool& snapshot) = 0;
 };
 

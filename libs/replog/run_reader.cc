@@ -76,7 +76,7 @@ void RunReader::fetch(const RunsToFetch& runs, LogPosition written, LogReader::R
   };
   blocks_.run_cold(read_needed, [this, needed, written, retry = std::move(retry)]() mutable {
     if (!needed->empty() && needed->front().bytes.size() < needed->front().run.size) {
-      // That reader reports errors, and pauses after them.
+      // The block reader reports errors, and pauses after them.
       const Run& first = needed->front().run;
       return blocks_.fetch(first.position, first.size, written, std::move(retry));
     }

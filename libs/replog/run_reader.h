@@ -40,8 +40,8 @@ class RunReader {
   // Uses the cold-read thread of `blocks`. Both are destroyed together.
   RunReader(const LogFiles& files, LogReader& blocks) : files_(files), blocks_(blocks) {}
 
-  // The bytes of `record`, valid until the next call. The rest of its run, up to `run_end`, is read
-  // with it. nullopt: it is not in memory.
+  // Returns the bytes of `record`, valid until the next call, or nullopt if they are not in memory.
+  // Also reads the rest of its run, up to `run_end`.
   std::optional<std::string_view> read(Run record, LogPosition run_end) {
     if (!current_.contains(record) && !load(record, run_end)) return std::nullopt;
     return bytes_.substr(static_cast<std::size_t>(record.position - current_.position),
@@ -56,7 +56,7 @@ class RunReader {
   };
   // Returns null if no file holds `position`. The result is valid until the next call.
   const Handle* handle_for(LogPosition position);
-  // After log files were deleted.
+  // Call after deleting log files.
   void close_files() { handles_.clear(); }
   // Drops all bytes that were read.
   void forget() {

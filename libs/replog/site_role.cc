@@ -27,7 +27,7 @@ LogPosition SiteRole::shared_end() const {
 void SiteRole::finish_handover() {
   const raft::Core& core = replica_.core();
   const auto& [start, end, membership] = core.membership_log().all().back();
-  // A member that joined later meets earlier hand-overs while it catches up.
+  // A member that joined later replays earlier hand-overs while it catches up.
   if (!membership.handover || end > core.committed() || membership.find(core.self()) == nullptr)
     return;
   raft::Era era = membership.handover.era;
@@ -48,7 +48,7 @@ void SiteRole::yield_to(const raft::Membership& newer) {
     note_rare<"a former primary is fenced">();
     return leave(std::move(own), {.is_fenced = true});
   }
-  // This member may be one of the quorum that has the hand-over, without knowing of the commit.
+  // This member may have the hand-over record without knowing that it is committed.
   const bool has_all = was_switch && log_.end() >= shared[1].fork &&
                        log_.epochs().term_before(shared[1].fork) == shared[1].term;
   const LogPosition end = std::max(core.committed(), has_all ? shared[1].fork : LogPosition(0));

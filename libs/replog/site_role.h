@@ -33,7 +33,7 @@ class SiteRole {
 
   // --- As a standby ---
 
-  void resume();  // completes what a crash has interrupted, and applies the log
+  void resume();  // completes any change that a crash interrupted, and applies the log
   // Requires that this log is a prefix of the log of `membership`.
   void follow(const raft::Membership& membership, std::int32_t level);
   // Verifies and appends the committed range that ends at `to`. Returns its last store time.
@@ -41,8 +41,8 @@ class SiteRole {
                               const std::vector<Epoch>& epochs);
   struct Install {
     const raft::Membership& membership;
-    LogPosition begin, end;     // this part of the log stays; it can be empty
-    std::vector<Epoch> epochs;  // that start before `begin`
+    LogPosition begin, end;     // the part of the log to keep; it can be empty
+    std::vector<Epoch> epochs;  // the epochs that start before `begin`
     const io::Spool& snapshot;
   };
   // Replaces the state, and rebuilds the queues and indexes from what remains of the log.

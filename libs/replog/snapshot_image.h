@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One encoded state, as it goes to members whose log cannot be filled otherwise. Immutable, so that
-// one copy serves all of them; may be made on any thread.
+// An encoded state snapshot, for members that cannot catch up from the log. It is immutable, so one
+// copy serves all of them. Any thread may create it.
 #pragma once
 
 #include <memory>
@@ -19,7 +19,7 @@ struct SnapshotImage {
 
 using SnapshotImagePtr = std::shared_ptr<const SnapshotImage>;
 
-// `position`: everything before it is in the state.
+// The state must include all records before `position`.
 inline SnapshotImagePtr make_snapshot_image(LogPosition position, io::Spool bytes) {
   const raft::SnapshotId id{position, bytes.size(), bytes.checksum()};
   return std::make_shared<const SnapshotImage>(id, std::move(bytes));

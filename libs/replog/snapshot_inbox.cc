@@ -36,7 +36,7 @@ raft::SnapshotAnswer SnapshotInbox::on_offer(const raft::Message& message,
 raft::SnapshotAnswer SnapshotInbox::on_piece(const raft::Message& message,
                                              const raft::SnapshotPiece& piece,
                                              std::string_view bytes) {
-  // A late piece of a snapshot that is not wanted any more; what is wanted was offered.
+  // Ignore a late piece of an obsolete snapshot. Only an offer starts a new one.
   if (!is(message, piece.snapshot)) return {piece.snapshot, 0, false};
   idle_ticks_ = 0;
   const std::int64_t received = bytes_.size();

@@ -3,7 +3,7 @@
 // order, even if messages are lost, duplicated or delayed. The content is dropped when it has been
 // taken, when another snapshot begins, or when nothing has arrived for a while.
 //
-// Owned by the replica, log shard only. Whether the sender leads is the caller's business.
+// Owned by the replica, log shard only. The caller must check that the sender is the leader.
 #pragma once
 
 #include <cstdint>
@@ -18,18 +18,18 @@ namespace gantry::replog {
 
 class SnapshotInbox {
  public:
-  // `idle_ticks_max`: without a piece or an offer for longer, what came is forgotten.
+  // A partial snapshot is dropped after `idle_ticks_max` ticks without a piece or an offer.
   SnapshotInbox(int idle_ticks_max, std::function<io::Spool()> make_spool)
       : idle_ticks_max_(idle_ticks_max), make_spool_(std::move(make_spool)) {}
 
-  // Both return the answer. An offer of a snapshot that has not come whole begins it, if it is
-  // another one than before.
+  // Both return the response to send. An offer of a different snapshot discards the current one and
+  // starts receiving the new one.
   raft::SnapshotAnswer on_offer(const raft::Message& message, const raft::SnapshotId& snapshot);
   raft::SnapshotAnswer on_piece(const raft::Message& message, const raft::SnapshotPiece& piece,
                                 std::string_view bytes);
-  // All of `snapshot` of this sender is here, and its checksum is right.
+  // Whether all of this sender's `snapshot` has arrived, with the correct checksum.
   bool complete(const raft::Message& message, const raft::SnapshotId& snapshot) const;
-  // What is here; the inbox is empty then.
+  // Returns the received bytes and empties the inbox.
   io::Spool take();
   void clear();
   void tick();
@@ -43,7 +43,7 @@ class SnapshotInbox {
   const int idle_ticks_max_;
   const std::function<io::Spool()> make_spool_;
   int idle_ticks_ = 0;
-  // Whose snapshot it is: the state of a leader may differ from what it was before a restart.
+  // Identifies the sender's process, because a leader's snapshot may differ after a restart.
   raft::MemberId sender_;
   std::uint64_t sender_start_ = 0;
   raft::SnapshotId snapshot_;

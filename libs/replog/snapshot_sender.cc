@@ -11,7 +11,7 @@ namespace {
 
 constexpr Logger kLog("raft");
 
-// Above this, a member that takes no pieces may not get it at all: a frame has its limit.
+// A larger snapshot may exceed the frame limit of a member that does not accept pieces.
 constexpr std::int64_t kWholeBytesMax = 64 << 20;
 
 }  // namespace
@@ -30,7 +30,7 @@ bool SnapshotSender::wanted(const raft::MemberId& to) const {
          it->second.state() == raft::Progress::State::kSnapshot;
 }
 
-// The log below its begin is gone: a member could not go on from an earlier state.
+// An image from before the log's start is useless, because the records after it are trimmed.
 bool SnapshotSender::usable() const {
   return image_ != nullptr && !unreadable_ && image_->id.position >= core_.begin();
 }
@@ -76,7 +76,7 @@ void SnapshotSender::loaded(LogPosition asked, Result<SnapshotImagePtr> image) {
     image = make_error(ErrorCode::kUnavailable, "it is older than the start of the log");
   }
   if (!image) {
-    // The core asks again.
+    // The core will retry.
     return kLog.error("members cannot be sent a snapshot of the state: {}", image.error().message);
   }
   image_ = std::move(*image);
@@ -90,7 +90,7 @@ void SnapshotSender::loaded(LogPosition asked, Result<SnapshotImagePtr> image) {
 void SnapshotSender::offer(const raft::MemberId& to, Transfer& transfer) {
   transfer.quiet = 0;
   const std::optional<bool> takes_pieces = transport_.takes_pieces(to);
-  if (!takes_pieces) return;  // not there
+  if (!takes_pieces) return;  // not connected
   raft::InstallSnapshot install = core_.describe_install();
   install.position = image_->id.position;
   if (image_->id.size <= options_.piece_bytes || !*takes_pieces) {
@@ -116,11 +116,11 @@ void SnapshotSender::on_answer(const raft::Message& message, const raft::Snapsho
   const auto it = transfers_.find(message.from);
   if (it == transfers_.end() || !wanted(message.from) || message.term != core_.term()) return;
   if (!usable() || answer.snapshot != image_->id) return;
-  // An earlier start of the member has forgotten what it had.
+  // Ignore responses from before the member's restart, which lost the received pieces.
   if (message.start != core_.progress().at(message.from).start) return;
   Transfer& transfer = it->second;
   if (answer.to_offer) {
-    // What was sent before has arrived or never will.
+    // All pieces that were sent before the offer have arrived or are lost.
     if (!transfer.offered) return;
     transfer.offered = false;
     // The member may have found a wrong checksum, and the fault may be in our file.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// A leader's side of snapshots: brings the state to members whose log cannot be filled otherwise.
-// What fits into one piece goes beside one message, as to members of a release that knows no
-// pieces. Anything larger is offered; the member answers how much it has, and the pieces follow, a
-// window ahead of the answers. When all is there it is offered again, and installed. When nothing
-// comes back for a while an offer finds out where to go on.
+// Sends the leader's state snapshot to members that cannot catch up from the log. A snapshot goes
+// in one message if it fits into one piece, or if the member's release does not support pieces.
+// Otherwise the leader offers it, the member responds with how much it has, and the remaining
+// pieces follow in a sliding window. A final offer makes the member install it. After a response
+// timeout, another offer finds out where to resume.
 //
-// There is one image for all members, loaded while somebody needs one. Whether a member needs one
-// is decided by raft::Core.
+// All members share one image, which stays loaded while any of them needs it. raft::Core decides
+// whether a member needs a snapshot.
 //
 // Owned by the replica, log shard only.
 #pragma once
@@ -29,41 +29,41 @@ namespace gantry::replog {
 
 struct SnapshotOptions {
   std::int64_t piece_bytes = 256 << 10;
-  std::int64_t window_bytes = 1 << 20;  // sent to a member and not answered
+  std::int64_t window_bytes = 1 << 20;  // limits the bytes in flight to one member
 };
 
 class SnapshotSender {
  public:
   struct Progress {
-    std::int64_t bytes = 0;     // 0: the snapshot is being loaded
-    std::int64_t received = 0;  // as far as the member has answered
+    std::int64_t bytes = 0;     // 0 while the snapshot is being loaded
+    std::int64_t received = 0;  // bytes that the member has confirmed
   };
 
-  // `quiet_ticks`: without an answer for so long, what was sent counts as lost.
+  // Data in flight counts as lost after `quiet_ticks` without a response.
   SnapshotSender(const raft::Core& core, PeerTransport& transport, ReplicaListener& listener,
                  SnapshotOptions options, int quiet_ticks);
   SnapshotSender(const SnapshotSender&) = delete;
   SnapshotSender& operator=(const SnapshotSender&) = delete;
 
-  // The core wants `to` to get a snapshot.
+  // Starts sending a snapshot to `to`, at the core's request.
   void begin(const raft::MemberId& to);
-  // After the core has seen the message.
+  // Call after the core has processed the message.
   void on_answer(const raft::Message& message, const raft::SnapshotAnswer& answer);
   void tick();
-  // Forgets members that need none any more, and the image with the last one. Call after the core
-  // has changed.
+  // Ends the transfers to members that need no snapshot, and frees the image with the last one.
+  // Call after the core has changed.
   void settle();
 
-  // nullopt: the member is being sent none.
+  // Returns nullopt if no snapshot is being sent to the member.
   std::optional<Progress> progress(const raft::MemberId& to) const;
   bool holds_image() const { return image_ != nullptr; }
 
  private:
   struct Transfer {
     std::int64_t received = 0, sent = 0;
-    bool offered = false;  // nothing is sent until that is answered
-    bool whole = false;    // a large one went as one message: the core's patience decides
-    int quiet = 0;         // ticks
+    bool offered = false;  // an offer is in flight; pieces wait for its response
+    bool whole = false;    // a large snapshot went as one message, so the core's timeout applies
+    int quiet = 0;         // ticks without a response
   };
 
   bool wanted(const raft::MemberId& to) const;
@@ -83,7 +83,7 @@ class SnapshotSender {
   const int quiet_ticks_;
   std::map<raft::MemberId, Transfer> transfers_;
   SnapshotImagePtr image_;
-  std::uint64_t loads_ = 0;  // an answer to an earlier one is not waited for any more
+  std::uint64_t loads_ = 0;  // counts loads, so that the result of an earlier one is ignored
   bool loading_ = false, unreadable_ = false;
   Lifetime lifetime_;
 };

@@ -5,10 +5,11 @@
 
 namespace gantry::replog {
 namespace {
-constexpr std::int64_t kStoreMsMax = 1'000'000'000'000'000;  // the year 33658; members may say more
-constexpr std::int64_t kSlowness = 4;  // one part in so many is lost while the wall clock is behind
-constexpr std::int64_t kFreshUs = 100;  // so long, nobody looks at the wall clock again
-constexpr std::int64_t kCloseMs = 500;  // members do not know each other's clocks much better
+constexpr std::int64_t kStoreMsMax = 1'000'000'000'000'000;  // the year 33658; peers may send more
+// 1/kSlowness of the time is lost while the wall clock is behind
+constexpr std::int64_t kSlowness = 4;
+constexpr std::int64_t kFreshUs = 100;  // now_ms() reuses its result for this long
+constexpr std::int64_t kCloseMs = 500;  // roughly the error in measuring another member's clock
 }  // namespace
 
 StoreClock::Median StoreClock::Median::of(
@@ -56,12 +57,12 @@ void StoreClock::begin_term() {
 
 void StoreClock::judge(std::int64_t now_ms) {
   known_ = true;
-  if (now_ms * 1000 > value_us_) lost_us_ = 0;  // it is part of what is made up for
+  if (now_ms * 1000 > value_us_) lost_us_ = 0;  // the jump includes the lost time
   set(std::max(value_us_ / 1000, now_ms));
 }
 
 std::int64_t StoreClock::now_ms() {
-  // The monotonic clock first: a thread that has to wait in between finds itself behind, not ahead.
+  // Read the monotonic clock first, so that a delay between the two reads errs toward being behind.
   const std::int64_t steady_us = clock_.steady_us();
   const std::int64_t passed_us = std::max<std::int64_t>(steady_us - read_us_, 0);
   if (passed_us < kFreshUs) return value_us_ / 1000;
@@ -75,13 +76,13 @@ std::int64_t StoreClock::now_ms() {
   return value_us_ / 1000;
 }
 
-// As now_ms(), but loses nothing and changes nothing.
+// Like now_ms(), but never slows down and changes no state.
 std::int64_t StoreClock::passing_ms() const {
   return (value_us_ + std::max<std::int64_t>(clock_.steady_us() - read_us_, 0)) / 1000;
 }
 
 std::int64_t StoreClock::behind_ms() const {
-  const std::int64_t wall_ms = clock_.wall_ms();  // first, for the same reason
+  const std::int64_t wall_ms = clock_.wall_ms();  // first, so that a delay errs toward less lag
   return wall_ms - passing_ms();
 }
 

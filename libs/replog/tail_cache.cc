@@ -10,7 +10,7 @@ char* TailCache::reserve(LogPosition position, std::size_t size) {
     Chunk& last = chunks_.back();
     if (last.start + static_cast<std::int64_t>(last.used) == position &&
         last.capacity - last.used >= size) {
-      // The chunk was last used long ago. Load the place of the following records into the CPU
+      // The chunk's memory is cold, so prefetch the space for the following records into the CPU
       // cache.
       constexpr std::size_t kAheadBytes = 2048, kLineBytes = 64;
       const std::size_t end =

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The newest part of the log in memory: where records are encoded, written from, applied from and
-// read by consumers at the tail. A record is contiguous. Lives on the log shard.
+// Caches the newest part of the log. Records are encoded in it, written and applied from it, and
+// read from it by consumers at the tail. Each record is contiguous in memory. Log shard only.
 #pragma once
 
 #include <deque>
@@ -20,8 +20,8 @@ class TailCache {
 
   explicit TailCache(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // Room for `size` contiguous bytes at `position`, which must be end() or lie behind it (a file
-  // roll leaves a gap). The bytes belong to the log once publish() is called with the same size.
+  // Reserves `size` contiguous bytes at `position`, which must be at or after the cache's end (a
+  // file roll leaves a gap). The bytes belong to the log once publish() is called with that size.
   char* reserve(LogPosition position, std::size_t size);
   void publish(std::size_t size);
 
@@ -29,7 +29,7 @@ class TailCache {
   LogPosition begin() const { return chunks_.empty() ? LogPosition(0) : chunks_.front().start; }
   std::size_t bytes() const { return bytes_; }
 
-  // The contiguous bytes from `position` on, as far as cached in one piece; empty if not cached.
+  // Returns the contiguous cached bytes from `position` on, or an empty view if there are none.
   // Valid until evict().
   std::string_view at(LogPosition position) const { return shared_at(position).bytes; }
   CachedBytes shared_at(LogPosition position) const;

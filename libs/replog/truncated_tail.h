@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A copy of the synced records that a start has truncated because they follow corruption. Every
+// A copy of the synced records that recovery has truncated because they follow corruption. Every
 // member may have done the same, so the copy stays until this one has caught up, or until an
 // operator accepts the loss by deleting it. Log shard only.
 #pragma once
@@ -17,7 +17,7 @@ class TruncatedTail {
 
   // Copies the files that hold [from, to), unless there is a copy already.
   Result<void> save(const LogFiles& files, LogPosition from, LogPosition to, LogPosition synced);
-  // Whether a leader whose log ends there would lack some of the synced records.
+  // Whether a leader whose log ends at `end` would lack some of the synced records.
   bool exceeds(LogPosition end);
   void discard();
   // Renames the directory, so that only an operator deletes it.

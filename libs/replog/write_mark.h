@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far the log has been written, kept outside the store's volume (docs/internals/adr/0036).
-// After an unclean stop it proves that the volume has kept everything that this member
-// acknowledged. Log shard only.
+// The log's written position, kept in shared memory outside the store's volume
+// (docs/internals/adr/0036). After an unclean stop, it proves that the volume has kept everything
+// that this member acknowledged. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,17 @@ namespace gantry::replog {
 
 class WriteMark {
  public:
-  // Without shared memory it logs a warning, and proves nothing.
+  // If shared memory is unavailable, this logs a warning and the mark stays unset.
   void open(io::FileSystem& fs, const std::string& member_uuid, const std::string& log_directory);
-  // What the process with this number has left. The checkpoint names the last one.
+  // Returns the position that process number `run` left. The checkpoint has the last run's number.
   std::optional<LogPosition> left_by(std::int64_t run) const;
   // From here on the mark belongs to `run`.
   void begin(std::int64_t run, LogPosition written);
-  // After a write and before it is acknowledged; before a truncation.
+  // Call after a write and before acknowledging it. Also call before a truncation.
   void set(LogPosition written) {
     if (words_ != nullptr) (*words_)[kWritten].store(written.v);
   }
-  // After a clean stop.
+  // Call after a clean stop.
   void remove(io::FileSystem& fs);
 
  private:

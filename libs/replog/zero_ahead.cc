@@ -14,7 +14,7 @@ constexpr std::array<char, 64 << 10> kZeros{};
 
 std::int64_t ZeroAhead::due(LogPosition to, std::int64_t written, LogPosition file_end) const {
   if (to <= zeroed_to_ || written > kWriteBytesMax) return 0;
-  // Whole pages, so that none has to be read before it is written again.
+  // End on a page boundary, so that the kernel need not read a page before writing it again.
   const LogPosition enough = to + kBytes;
   return std::min(enough - enough.v % kPageBytes, file_end) - to;
 }
