@@ -46,7 +46,7 @@ const char* to_string(Role role);
 // Persistent state. It must be durable before the messages of the same Output are sent.
 struct HardState {
   Term term;
-  MemberId voted_for;  // empty: no vote in `term`
+  MemberId voted_for;  // empty if no vote was cast in `term`
   // Set while this member's log might lack bytes that it has acknowledged, as after a power
   // failure.
   bool recovering = false;
@@ -215,7 +215,7 @@ class Core {
   Role role() const { return role_; }
   Term term() const { return hard_.term; }
   const MemberId& self() const { return options_.self; }
-  const MemberId& leader() const { return leader_; }  // empty: not known
+  const MemberId& leader() const { return leader_; }  // empty if unknown
   // Ticks since a follower last heard from its leader; 0 if it has none.
   int leader_silent_ticks() const { return leading() || leader_.empty() ? 0 : election_elapsed_; }
   bool leading() const { return role_ == Role::kLeader; }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which term wrote which part of the log: (term, start position), in order. Derived from the
-// term-start records; kept in the state snapshot so that it survives retention. Answers "which term
-// is position P", "where do two logs part" and "may P's records be checked by their checksum
-// property".
+// Records which term wrote each part of the log, as an ordered list of (term, start position). It
+// is derived from the term-start records, and kept in the state snapshot so that it survives
+// retention. Used to find a position's term, the point where two logs diverge, and whether a record
+// has a checksum property.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@ namespace gantry::raft {
 struct Epoch {
   Term term;
   LogPosition start;
-  // Written by Apache RocketMQ (before the first term, or while the store was given back to it):
-  // records carry no checksum property, their body CRC counts.
+  // Set if Apache RocketMQ wrote the records, before the first term or while the store was given
+  // back to it. Such records have no checksum property, so their body CRC is verified instead.
   bool apache = false;
   bool operator==(const Epoch&) const = default;
 };
@@ -27,12 +27,11 @@ class EpochTable {
   EpochTable() = default;
   explicit EpochTable(std::vector<Epoch> epochs) : epochs_(std::move(epochs)) {}
 
-  // Starts must not decrease; an epoch with the same start replaces the last one (it holds
-  // nothing).
+  // Starts must not decrease. If the last epoch has the same start, it is empty and is replaced.
   void add(const Epoch& epoch);
   // Drops epochs that start at or beyond `end`.
   void truncate(LogPosition end);
-  // Drops epochs that end below `begin`; the one of the byte before `begin` stays, for a follower
+  // Drops epochs that end below `begin`. The epoch of the byte before `begin` stays, for a follower
   // whose log ends there.
   void trim(LogPosition begin);
   const Epoch* find(LogPosition position) const;
@@ -48,9 +47,9 @@ class EpochTable {
   std::vector<Epoch> epochs_;
 };
 
-// The largest position up to which two logs are known to hold the same bytes, judged by their
-// epochs: an epoch of equal term and start was written by one leader, and everything before it is
-// equal too. `fallback` when no such epoch is known.
+// Returns the largest position up to which the epochs prove two logs equal. An epoch with the same
+// term and start in both was written by one leader, and everything before it is equal too. Returns
+// `fallback` if there is no such epoch.
 LogPosition common_end(std::span<const Epoch> a, LogPosition a_end, std::span<const Epoch> b,
                        LogPosition b_end, LogPosition fallback);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What must hold whenever the driver takes the core's output. Nothing that a peer sends may break
-// these: such messages are rejected, or end in Output::fault.
+// The invariants that hold whenever the driver takes the core's output. No peer message may break
+// them: such a message is rejected, or results in Output::fault.
 #include <cassert>
 
 #include "raft/core.h"
@@ -14,11 +14,11 @@ void Core::check_invariants() {
   assert(written_ <= end_ && durable_ <= end_);
   assert(commit_ <= end_ && matched_ <= end_);
 
-  // Committed bytes stay. Only a snapshot replaces the whole log.
+  // Committed bytes are never truncated. Only a snapshot replaces the whole log.
   assert(commit_ >= checked_.commit || output_.install);
   assert(!output_.truncate || *output_.truncate >= checked_.commit || output_.install);
 
-  // One vote in a term, and both are on disk before anybody hears of them.
+  // A member votes once per term, and persists term and vote before it sends them.
   assert(hard_.term >= checked_.term);
   const bool is_same_term = hard_.term == checked_.term;
   assert(!is_same_term || checked_.voted_for.empty() || hard_.voted_for == checked_.voted_for);

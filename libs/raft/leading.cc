@@ -173,7 +173,7 @@ void Core::on_append_answer(const Message& message, const AppendAnswer& answer) 
     advance_commit();
   }
   if (role_ != Role::kLeader) return;
-  // The reply to a snapshot can get lost. Resume appends if the follower no longer needs one.
+  // The response to a snapshot can get lost. Resume appends if the follower needs no snapshot.
   if (progress->state() == Progress::State::kSnapshot && progress->matched() >= begin_) {
     progress->probe(progress->matched());
   }
@@ -206,7 +206,7 @@ void Core::on_install_answer(const Message& message, const InstallAnswer& answer
   send_appends(message.from, *progress);
 }
 
-// A follower's answer shows that the snapshot transfer is progressing, so postpone the timeout
+// A follower's response shows that the snapshot transfer is progressing, so postpone the timeout
 // after which the snapshot is sent again.
 void Core::on_snapshot_answer(const Message& message) {
   Progress* progress = progress_of(message);

@@ -136,7 +136,7 @@ const Era& Membership::era() const {
 
 Membership Membership::followed_by(Era next, std::vector<Member> next_members) const {
   Membership result{std::move(next_members), recoveries, origin.empty() ? next.id : origin, eras};
-  // A promotion loses data as a recovery does. A drill gives up nobody, as a restore.
+  // A promotion loses data, like a recovery. A drill excludes no member, like a restore.
   if (next.kind == Era::Kind::kPromotion) result.recoveries.push_back({next.id, {era().id}});
   if (next.kind == Era::Kind::kDrill) result.recoveries.push_back({next.id, {}});
   result.eras.push_back(std::move(next));

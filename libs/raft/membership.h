@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who belongs to the group. A membership is the body of a record in the log and counts from the
-// moment that record is appended, committed or not (Ongaro's thesis, chapter 4: one member at a
-// time). A member is its uuid, never an address or an ordinal; its number becomes the brokerId it
-// has as a follower.
+// The members of a Raft group. A membership is the body of a log record, and takes effect as soon
+// as that record is appended, committed or not (Ongaro's thesis, chapter 4: one member at a time).
+// A member is identified by its uuid, never by an address or an ordinal. Its number is its brokerId
+// while it is a follower.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,18 @@
 
 namespace gantry::raft {
 
-// 32 hex digits, made when a store is created; a wiped disk is another member.
+// 32 hex digits, generated when a store is created. A member whose disk is wiped gets a new id.
 using MemberId = std::string;
 
 struct Member {
   MemberId id;
   std::string address;      // host:port of the Raft listener; resolved again on every reconnect
-  std::int32_t number = 0;  // >= 1, kept while it is a member
-  bool voter = false;       // else a learner: gets the log, is not counted
+  std::int32_t number = 0;  // >= 1; constant while it is a member
+  bool voter = false;       // false for a learner, which replicates but does not vote
   bool operator==(const Member&) const = default;
 };
 
-// The group has begun again without these, since a majority was lost for good (Core::recover()).
+// A restart of the group after a permanent loss of quorum (Core::recover()), excluding `given_up`.
 struct Recovery {
   std::string id;
   std::vector<MemberId> given_up;
@@ -52,7 +52,7 @@ struct Era {
 };
 
 // Ends a group's log, and names the group that continues it at the other site. The era's `fork` and
-// `term` follow from the place of the record.
+// `term` follow from the record's position.
 struct Handover {
   Era era{};
   std::vector<Member> members{};
@@ -61,8 +61,8 @@ struct Handover {
 };
 
 struct Membership {
-  std::vector<Member> members{};  // by number
-  // Which group of this name it is; the oldest first. Every later membership keeps them.
+  std::vector<Member> members{};  // sorted by number
+  // Oldest first. They identify the group's incarnation, so every later membership keeps them.
   std::vector<Recovery> recoveries{};
   // The id of the set's first era, and its latest eras, the oldest first. Empty without sites.
   std::string origin{};
@@ -81,27 +81,27 @@ struct Membership {
   std::int32_t free_number() const;
   void put(Member member);
   void remove(std::string_view id);
-  bool gave_up(std::string_view id) const;  // in one of its recoveries
+  bool gave_up(std::string_view id) const;  // whether one of its recoveries excluded `id`
   bool operator==(const Membership&) const = default;
 
-  // Lines `member=<id> <number> voter|learner <address>`, then `recovery=<id> <id of a member that
-  // was given up>…`. docs/internals/protocol/sites.md has the lines of eras.
+  // Encodes as lines `member=<id> <number> voter|learner <address>`, then `recovery=<id> <id of an
+  // excluded member>…`. docs/internals/protocol/sites.md describes the lines for eras.
   std::string encode() const;
   static Result<Membership> decode(std::string_view body);
 };
 
-// What a group with the membership `theirs` is to the one with `ours`.
+// How the group with the membership `theirs` relates to the group with `ours`.
 enum class Kinship : std::uint8_t {
   kSame,
-  kOlder,   // ours has begun again without it
-  kNewer,   // theirs has begun again
-  kParted,  // both have, each by itself
+  kOlder,   // ours has a recovery or era that theirs lacks
+  kNewer,   // theirs has a recovery or era that ours lacks
+  kParted,  // each has a recovery that the other lacks
 };
 Kinship kinship(const Membership& ours, const Membership& theirs);
 
-// Nobody of the older one of two groups may speak to the newer one, or it could lead it, vote in it
-// or be counted: its log is another one. Except a newcomer that has not got as far in the log as to
-// know which group it is in. Both sides come to the same answer.
+// A member of an older group has a different log, so it must not talk to the newer group, where it
+// could lead, vote or count toward a quorum. The exception is a new member that has not replicated
+// enough of the log to know its group. Both sides get the same result.
 bool may_talk(const Membership& ours, const MemberId& self, const Membership& theirs,
               const MemberId& other);
 
@@ -109,7 +109,7 @@ bool may_talk(const Membership& ours, const MemberId& self, const Membership& th
 // at most one, so that any two majorities share a member.
 Result<void> check_change(const Membership& current, const Membership& next);
 
-// The memberships of a log: the newest committed one and whatever was appended behind it.
+// The memberships in a log: the newest committed one, and all that were appended after it.
 class MembershipLog {
  public:
   struct Entry {
@@ -119,17 +119,17 @@ class MembershipLog {
     bool operator==(const Entry&) const = default;
   };
 
-  // `base` counts until a record says otherwise.
+  // `base` applies until a membership record is added.
   void reset(Entry base);
-  // An entry behind the newest one; others are known already.
+  // Appends the entry. Ignores it as already known unless it comes after the newest one.
   void add(Entry entry);
-  // A committed entry whose record has not arrived yet counts instead of everything older; what
-  // was appended behind its place contradicts it, unless the record is among the entries.
+  // Adopts a committed entry whose record has not arrived yet, replacing all older entries. Later
+  // entries conflict with it and are dropped too, unless the entry is already in the list.
   void adopt(const Entry& committed);
   void truncate(LogPosition end);
-  // `recovered` counts over every membership of a group from before its recovery.
+  // Makes `recovered` override every membership from before its recovery.
   void begin_again(const Membership& recovered);
-  // Entries before the newest one that ends at or below `committed` are forgotten.
+  // Drops the entries before the newest one that ends at or below `committed`.
   void commit(LogPosition committed);
   const Membership& current() const { return entries_.back().membership; }
   // Whether the newest membership is uncommitted, and so may still be truncated.

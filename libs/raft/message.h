@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What members say to each other. The core makes and reads these values; record bytes and state
-// snapshots travel beside them and are the business of whoever drives the core.
+// The Raft messages that members exchange. The core creates and reads these values. Record bytes
+// and snapshot data are a separate payload, which the core's driver handles.
 #pragma once
 
 #include <cstdint>
@@ -14,17 +14,17 @@
 
 namespace gantry::raft {
 
-// What an election compares: the term of the last byte, then how far the log goes.
+// Elections compare logs by the term of the last byte, and then by length.
 struct LogEnd {
   Term last_term;
   LogPosition end;
   auto operator<=>(const LogEnd&) const = default;
 };
 
-// Message.term is the term the candidate has (vote) or would have (pre-vote).
+// Message.term is the candidate's term, or for a pre-vote the term that it would start.
 struct VoteRequest {
   bool pre = false;
-  bool transfer = false;  // the leader asked for this election: its stickiness is waived
+  bool transfer = false;  // the leader requested this election, so stickiness does not apply
   LogEnd log;
   LogEnd committed{};  // as far as the sender knows
   bool operator==(const VoteRequest&) const = default;
@@ -40,72 +40,73 @@ struct VoteAnswer {
   bool operator==(const VoteAnswer&) const = default;
 };
 
-// The leader's bytes [from, to); empty: a heartbeat. `epochs` and `memberships` start within it; a
-// membership that starts at or behind `to` is the newest committed one and counts already.
+// Carries the leader's log range [from, to), which is empty in a heartbeat. `epochs` and
+// `memberships` start within the range. As an exception, a membership that starts at or after `to`
+// is the newest committed one, and takes effect at once.
 struct Append {
   LogPosition from, to;
   Term term_before;        // of the byte before `from`
-  LogPosition commit;      // the leader's
-  LogPosition leader_end;  // what a recovering member has to reach
+  LogPosition commit;      // the leader's commit position
+  LogPosition leader_end;  // the position that a recovering member must reach
   std::vector<Epoch> epochs;
   std::vector<MembershipLog::Entry> memberships;
   bool operator==(const Append&) const = default;
 };
 
-// Positions up to which the sender's log holds the same bytes as that of the leader of this term.
+// The positions up to which the sender's log matches that of this term's leader.
 struct AppendAnswer {
   LogPosition matched;  // in memory
   LogPosition written;  // in the page cache
   LogPosition durable;  // on disk
   bool recovering = false;
-  bool passive = false;  // see Core::set_passive(); earlier releases do not say it
+  bool passive = false;  // see Core::set_passive(); earlier releases do not send it
   bool operator==(const AppendAnswer&) const = default;
 };
 
-// `from` of an append does not fit; where the sender's log stands.
+// Rejects an append that does not match the sender's log at `from`, and describes that log.
 struct AppendRefusal {
-  LogPosition from;           // of the refused append
+  LogPosition from;           // of the rejected append
   LogPosition end;            // of the sender's log
-  LogPosition commit;         // everything below is equal on both
-  std::vector<Epoch> epochs;  // the newest ones
+  LogPosition commit;         // both logs are equal below this position
+  std::vector<Epoch> epochs;  // the sender's newest epochs
   bool recovering = false;
   bool operator==(const AppendRefusal&) const = default;
 };
 
-// One encoded state: all three name it, so that bytes of two are never taken for those of one.
+// Identifies an encoded snapshot. All three fields are compared, so pieces of two never get mixed.
 struct SnapshotId {
   LogPosition position;
   std::int64_t size = 0;       // bytes
-  std::uint32_t checksum = 0;  // CRC-32 of all of them
+  std::uint32_t checksum = 0;  // CRC-32 of the whole snapshot
   bool operator==(const SnapshotId&) const = default;
 };
 
-// The leader's log begins behind the member's end: a state snapshot and the log from `begin` on
-// replace what the member has. The snapshot is beside this message or, if it is too large for one,
-// comes in pieces: then this offers it, and the member answers how much of it it has. Offered once
-// more when it has everything, it is installed.
+// Sent if the leader's log begins after the member's log ends. A state snapshot and the log from
+// `begin` on replace the member's data. A small snapshot is this message's payload. A large one is
+// sent in pieces: this message then offers it, and the member responds with how much it has. The
+// member installs it when it is offered again after the last piece.
 struct InstallSnapshot {
   LogPosition begin;     // where the log will begin; everything below it is committed
   LogPosition position;  // of the state snapshot
   LogPosition leader_end;
   std::vector<Epoch> epochs;  // of the log before `begin`
   MembershipLog::Entry membership;
-  std::optional<SnapshotId> pieces;  // empty: the snapshot is beside this message
+  std::optional<SnapshotId> pieces;  // nullopt if the snapshot is this message's payload
   bool operator==(const InstallSnapshot&) const = default;
 };
 
-// The bytes beside this message are those of the snapshot from `offset` on.
+// The payload of this message is the snapshot's data from `offset` on.
 struct SnapshotPiece {
   SnapshotId snapshot;
   std::int64_t offset = 0;
   bool operator==(const SnapshotPiece&) const = default;
 };
 
-// How much of the snapshot has come, from its first byte on without a gap.
+// Reports how many bytes of the snapshot have arrived, counted from its start without a gap.
 struct SnapshotAnswer {
   SnapshotId snapshot;
   std::int64_t received = 0;
-  bool to_offer = false;  // nothing that was sent before the offer is under way any more
+  bool to_offer = false;  // responds to an offer, so no earlier piece is still in flight
   bool operator==(const SnapshotAnswer&) const = default;
 };
 
@@ -114,12 +115,12 @@ struct InstallAnswer {
   bool operator==(const InstallAnswer&) const = default;
 };
 
-// Begin an election now, without a pre-vote.
+// Tells the recipient to start an election at once, without a pre-vote.
 struct TimeoutNow {
   bool operator==(const TimeoutNow&) const = default;
 };
 
-// This term is over: the sender knows a later one.
+// Tells the recipient that the sender knows a later term.
 struct StaleTerm {
   bool operator==(const StaleTerm&) const = default;
 };
@@ -128,10 +129,11 @@ struct Message {
   MemberId from;
   MemberId to;
   Term term;
-  // How often the sender has started. Answers of an earlier start say nothing about the log of now.
+  // How many times the sender has started. Responses from an earlier start are stale.
   std::uint64_t start = 0;
-  // The newest start of the receiver that a leader has heard of in its term; 0: none, or not a
-  // leader. What was sent to an earlier start does not say how far a recovering member has to go.
+  // The receiver's latest `start` that the leader has seen in its term; 0 if none, or if the sender
+  // is not a leader. A recovering member takes no catch-up target from a message to an earlier
+  // start.
   std::uint64_t receiver_start = 0;
   std::variant<VoteRequest, VoteAnswer, Append, AppendAnswer, AppendRefusal, InstallSnapshot,
                InstallAnswer, TimeoutNow, StaleTerm, SnapshotPiece, SnapshotAnswer>

@@ -65,7 +65,7 @@ void Progress::refused(LogPosition next) {
 
 bool Progress::unanswered(int ticks) {
   if (inflight_.empty() && !probe_sent_ && state_ != State::kSnapshot) return false;
-  // A snapshot takes its time.
+  // A snapshot gets a longer timeout.
   return ++unanswered_ticks_ >= (state_ == State::kSnapshot ? 10 * ticks : ticks);
 }
 

@@ -17,7 +17,7 @@ VoteResult count_votes(const Membership& membership, const std::map<MemberId, Ba
   std::size_t clean = 0;
   std::size_t granted = 0;
   std::size_t refused = 0;
-  // A candidate whose removal is not committed yet is none of the voters.
+  // The candidate is not among the voters while its own removal is uncommitted.
   const auto own = ballots.find(candidate);
   const bool candidate_clean =
       own != ballots.end() && own->second.granted && !own->second.recovering;

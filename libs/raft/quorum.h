@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The arithmetic of majorities, as pure functions.
+// Quorum calculations, as pure functions.
 #pragma once
 
 #include <map>
@@ -12,8 +12,8 @@
 
 namespace gantry::raft {
 
-// The largest position that at least `quorum` of `positions` have reached; 0 without one. Sorts
-// `positions`.
+// Returns the largest position that at least `quorum` of `positions` have reached, or 0 if there
+// are too few. Sorts `positions`.
 LogPosition quorum_position(std::span<LogPosition> positions, std::size_t quorum);
 
 struct Ballot {
@@ -23,8 +23,8 @@ struct Ballot {
 
 enum class VoteResult : std::uint8_t { kPending, kWon, kLost };
 
-// Won: a majority of voters that have forgotten nothing granted a candidate that has forgotten
-// nothing, or every voter granted. `ballots` may hold members that are no voters.
+// The candidate wins if every voter grants, or if it is not recovering and a quorum of voters that
+// are not recovering grants. `ballots` may include non-voters.
 VoteResult count_votes(const Membership& membership, const std::map<MemberId, Ballot>& ballots,
                        const MemberId& candidate);
 

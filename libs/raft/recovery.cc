@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Core: how a group goes on that cannot elect anybody any more, because voters are lost for good.
-// docs/internals/adr/0009-recovery-without-a-majority.md says why this is safe.
+// The part of Core that restarts a group after a permanent loss of quorum.
+// docs/internals/adr/0009-recovery-without-a-majority.md explains why this is safe.
 #include <algorithm>
 
 #include "raft/core.h"
@@ -8,12 +8,12 @@
 namespace gantry::raft {
 namespace {
 
-// Candidates ask every one to two election timeouts.
+// Reports expire after this many election timeouts. Candidates request votes every one or two.
 constexpr int kHeardTimeouts = 4;
-// The voters that are lost may have gone on to later terms. Their group and the new one never meet,
-// but whoever compares terms only, as NameServers do, should take the new one for the later one.
+// The lost voters may have reached later terms. Their group never talks to the new one, but
+// NameServers compare only terms, and should see the new group as the later one.
 constexpr std::int64_t kTermsAhead = 1000;
-// They stand in every membership, which has to fit into the file of the hard state.
+// Every membership lists all recoveries, and must fit into the hard state file.
 constexpr std::size_t kRecoveriesMax = 8;
 
 std::string text(const LogEnd& log) {
@@ -42,7 +42,7 @@ void Core::tick_heard() {
   });
 }
 
-// Whether the own log holds what another one has up to there, which is known to be committed.
+// Whether this log contains another member's committed records, which end at `committed`.
 bool Core::holds(const LogEnd& committed) const {
   if (committed.end <= commit_) return true;
   return committed.end <= end_ && committed.last_term == epochs_.term_before(committed.end);
@@ -133,7 +133,7 @@ Result<void> Core::recover(const std::vector<MemberId>& survivors, const std::st
   memberships_.reset({LogPosition(0), LogPosition(0), alone});
   hard_.recovered = std::move(alone);
   hard_.term = hard_.term + (kTermsAhead - 1);
-  begin_election(false);  // saves; the only voter has won it
+  begin_election(false);  // saves the hard state; the only voter wins at once
   return {};
 }
 
@@ -144,7 +144,7 @@ bool Core::give_up(const Membership& newer) {
   become_follower(hard_.term, {});
   heard_.clear();
   hard_.recovered = newer;
-  // One of them is enough to be told the same again.
+  // Keep only one voter. That is enough to learn of the exclusion again.
   std::erase_if(hard_.recovered.members, [](const Member& member) { return !member.voter; });
   hard_.recovered.members.resize(std::min<std::size_t>(hard_.recovered.members.size(), 1));
   memberships_.reset({LogPosition(0), LogPosition(0), hard_.recovered});

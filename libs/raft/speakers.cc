@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Core: who is listened to, and what is believed of numbers. Everybody who reaches the port can
+// The part of Core that validates a message's sender and numbers. Anyone who can reach the port can
 // send a well-formed message.
 #include <algorithm>
 
@@ -8,16 +8,15 @@
 namespace gantry::raft {
 namespace {
 
-// A member that was away meets a term that is later by as many elections as it has missed: an
-// election every second for half a year. One message can raise the term by no more than that, so
-// that nobody uses up the terms there are, and a member that was misled is still heard by the
-// others, who take over its term.
+// Limits how far one message can raise the term. It allows for a member that has missed an election
+// every second for half a year. The limit keeps a bad peer from exhausting the term numbers. It
+// also lets the others accept messages from a misled member, and adopt its term.
 constexpr std::int64_t kTermsMissedMax = 1LL << 24;
 
 }  // namespace
 
-// A leader that a membership on the way here does not name yet, or no longer, is followed to the
-// end of its term.
+// The current leader stays known until its term ends, even if a replicated membership omits it
+// because it joined later or was removed.
 bool Core::knows(const MemberId& id) const {
   if (id == leader_ || introduced_.contains(id)) return true;
   return std::ranges::any_of(memberships_.all(), [&](const MembershipLog::Entry& entry) {
@@ -27,13 +26,13 @@ bool Core::knows(const MemberId& id) const {
 
 void Core::set_introductions(const std::vector<Introduction>& introductions) {
   introduced_.clear();
-  // Whoever was introduced may introduce others: as often as somebody new has come by it.
+  // An introduced member may introduce others, so repeat until no member is added.
   for (std::size_t before = introduced_.size() + 1; before != introduced_.size();) {
     before = introduced_.size();
     for (const Introduction& one : introductions) {
       if (one.group.find(options_.self) == nullptr) continue;
       if (!one.trusted && !knows(one.from)) continue;
-      // Its group does not name it while its own removal is not committed.
+      // The sender's membership omits it while its own removal is uncommitted.
       introduced_.insert(one.from);
       for (const Member& member : one.group.members) introduced_.insert(member.id);
     }
