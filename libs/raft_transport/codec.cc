@@ -13,13 +13,13 @@ namespace gantry::raft_transport {
 namespace {
 
 constexpr std::size_t kMemberIdDigits = 32;
-// Terms and positions: far beyond what there will ever be, and sums of a few of them still fit.
+// Limits terms and positions. No real value comes close, and a sum of a few cannot overflow.
 constexpr std::int64_t kNumberMax = 1LL << 60;
 constexpr std::size_t kReasonBytesMax = 1000;
 
 using Body = decltype(raft::Message::body);
 
-// ---- out
+// ---- encoding
 
 void put(const std::vector<raft::Epoch>& epochs,
          google::protobuf::RepeatedPtrField<proto::Epoch>& out) {
@@ -68,7 +68,7 @@ struct Writer {
     to.set_commit(m.commit.v);
     to.set_leader_end(m.leader_end.v);
     put(m.epochs, *to.mutable_epochs());
-    // Memberships within the bytes are read from them.
+    // The receiver reads the memberships within the range from their records.
     for (const raft::MembershipLog::Entry& entry : m.memberships) {
       if (entry.start < m.to) continue;
       proto::MembershipAhead& ahead = *to.mutable_membership_ahead();
@@ -122,7 +122,7 @@ struct Writer {
   void operator()(const raft::StaleTerm&) const { out.mutable_stale_term(); }
 };
 
-// ---- in
+// ---- decoding
 
 std::unexpected<Error> bad(std::string what) {
   return make_error(ErrorCode::kCorrupt, std::move(what));
@@ -133,7 +133,7 @@ struct Named {
   std::int64_t value;
 };
 
-// All of them terms or positions.
+// Checks that each value is a valid term or position.
 Result<void> check(std::string_view message, std::initializer_list<Named> values) {
   for (const Named& value : values) {
     if (value.value >= 0 && value.value <= kNumberMax) continue;
@@ -143,7 +143,7 @@ Result<void> check(std::string_view message, std::initializer_list<Named> values
   return {};
 }
 
-// It goes into records and files of lines, and to people.
+// Addresses are stored in records and line-based files, and shown to users.
 bool valid_address(std::string_view address) {
   return std::ranges::all_of(address, [](char c) { return c > ' ' && c < 0x7F && c != ';'; });
 }
@@ -154,7 +154,7 @@ std::string readable(std::string text) {
   return text;
 }
 
-// As check(), and none larger than the one before.
+// Like check(), and also requires that no value exceeds the previous one.
 Result<void> check_falling(const char* message, std::initializer_list<Named> values) {
   GANTRY_TRY(check(message, values));
   const Named* before = nullptr;
@@ -227,8 +227,8 @@ Result<Body> get(const proto::VoteAnswer& in) {
   return raft::VoteAnswer{in.pre(), in.granted(), in.recovering(), log, committed};
 }
 
-// A blank is 8 bytes here and as many as are left of its file in the log, so the body may be
-// shorter than its range, never longer.
+// A blank takes 8 bytes in the body, but the rest of its file in the log. The body may therefore be
+// shorter than its range, but never longer.
 Result<Body> get(const proto::Append& in, std::size_t body_bytes) {
   constexpr const char* kName = "Append";
   GANTRY_TRY(check(kName, {{"term_before", in.term_before()}, {"commit", in.commit()}}));
@@ -275,7 +275,7 @@ Result<Body> get(const proto::AppendRefusal& in) {
                              LogPosition(in.commit()), std::move(epochs), in.recovering()};
 }
 
-// What Protobuf can take is the limit of a state.
+// A snapshot is limited to Protobuf's maximum message size.
 Result<raft::SnapshotId> get(const char* message, const proto::SnapshotId& in) {
   GANTRY_TRY(check(message, {{"snapshot.position", in.position()}}));
   if (in.size() <= 0 || in.size() > std::numeric_limits<std::int32_t>::max()) {

@@ -16,13 +16,13 @@
 
 namespace gantry::raft_transport {
 
-// Why the sender does not talk to the receiver; it closes the connection behind it.
+// Tells the receiver why it is rejected. The sender then closes the connection.
 struct Refusal {
   std::string reason;
   bool operator==(const Refusal&) const = default;
 };
 
-// That the sender knows the secret (raft_transport::Secrets).
+// Proves that the sender knows the secret (raft_transport::Secrets).
 struct Proof {
   std::string mac;
   bool operator==(const Proof&) const = default;
@@ -36,7 +36,7 @@ std::string encode(const replog::RepairMessage& repair);
 std::string encode(const raft::Message& message);
 
 using Decoded = std::variant<Hello, Refusal, raft::Message, Proof, replog::RepairMessage>;
-// kCorrupt names what is wrong.
+// Fails with kCorrupt and a description of the problem.
 Result<Decoded> decode(std::string_view header, std::size_t body_bytes);
 
 bool valid_member_id(std::string_view id);

@@ -78,7 +78,7 @@ void Formation::update(std::span<const Peer> peers, const std::set<std::string>&
   formed_(membership);
 }
 
-// Who answers at each address: best known from having dialled it, else from what the peer says.
+// Finds the member at each address. A dialled connection is preferred to a peer's own claim.
 std::vector<Formation::Entry> Formation::look(std::span<const Peer> peers,
                                               const std::set<std::string>& own_addresses) const {
   std::vector<Entry> entries;
@@ -101,7 +101,7 @@ std::vector<Formation::Entry> Formation::look(std::span<const Peer> peers,
   return entries;
 }
 
-// What stands in the way; empty: nothing.
+// Returns the reason why the group cannot form yet, or an empty string.
 std::string Formation::obstacle(const std::vector<Entry>& entries,
                                 const std::map<std::string, std::string>& problems) const {
   for (const Entry& entry : entries) {
@@ -139,7 +139,7 @@ std::string Formation::obstacle(const std::vector<Entry>& entries,
   return {};
 }
 
-// Everybody has answered: the list must name this member once and no other twice.
+// Once all have responded, checks that the list names this member once and no other twice.
 std::string Formation::wrong_list(const std::vector<Entry>& entries) const {
   std::map<raft::MemberId, std::string> seen;
   for (const Entry& entry : entries) {

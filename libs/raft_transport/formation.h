@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Forms a group out of empty stores, from a list of addresses that is the same everywhere
-// (raftInitialMembers). Pure: looks at what the transport knows, says once what the group is.
-// Log shard only.
+// Forms a Raft group from empty stores, given a list of addresses that is equal on all members
+// (raftInitialMembers). It does no I/O: it inspects the transport's peers, and reports the initial
+// membership once. Log shard only.
 //
-// Why this is safe. A member forms only
-//  - when every address of the list answers at the same moment, so it has seen every uuid that it
-//    counts as a voter, and
-//  - when each of them belongs to no group and has an empty store, or belongs to a group of exactly
-//    these uuids and addresses.
-// All lists being equal, two members that form both name the uuids that they saw at the same
-// addresses. A uuid changes only with a wiped store, which has voted for nobody and holds nothing.
-// A member wiped after the others formed sees them formed without its uuid and never forms: a group
-// that may hold data is joined by a change of membership, never formed again.
+// This is safe because a member forms the group only if:
+// - every listed address responds at the same time, so it has seen the uuid of every voter, and
+// - each peer either has no group and an empty store, or belongs to a group of exactly these uuids
+//   and addresses.
+// All lists are equal, so two members that form both name the uuids that they saw at the same
+// addresses. A uuid changes only when a store is wiped, and such a store has no vote and no data. A
+// member that is wiped after the others have formed sees a group without its uuid, and never forms.
+// A group that may hold data is joined by a membership change, and never formed again.
 #pragma once
 
 #include <functional>
@@ -27,7 +26,7 @@
 
 namespace gantry::raft_transport {
 
-// At least one address, an odd number of them, each host:port, none twice.
+// Requires an odd number of distinct addresses of the form host:port.
 Result<void> check_initial_members(const std::vector<std::string>& addresses);
 
 class Formation {
@@ -37,20 +36,20 @@ class Formation {
   // `initial_members` has passed check_initial_members(). `formed` is called once, inside update().
   Formation(std::vector<std::string> initial_members, raft::MemberId own_uuid, Formed formed);
 
-  // Looks again; call it when the transport's peers have changed, and once in the beginning.
+  // Checks whether the group can form. Call it at the start, and whenever the peers change.
   void update(const TcpTransport& transport);
   void update(std::span<const Peer> peers, const std::set<std::string>& own_addresses,
               const std::map<std::string, std::string>& problems);
 
   bool done() const { return done_; }
-  // What is missing, for a readiness message; empty when done.
+  // Describes what is missing, for a readiness message. Empty when done.
   const std::string& waiting_for() const { return waiting_for_; }
 
  private:
   struct Entry {
     std::string address;
-    raft::MemberId uuid;           // empty: has not answered
-    const Hello* hello = nullptr;  // null: this member itself
+    raft::MemberId uuid;           // empty if the address has not responded
+    const Hello* hello = nullptr;  // null for this member itself
   };
 
   std::vector<Entry> look(std::span<const Peer> peers,

@@ -15,7 +15,7 @@ std::string recovery_of(const raft::Membership& membership) {
                                        : "after recovery " + membership.recoveries.back().id;
 }
 
-// Whether both belong to one group, or one of them to none.
+// Checks that both belong to the same group, or that one of them has no group.
 Result<void> check_group(const Hello& own, const Hello& theirs) {
   const auto given_up = [](const Hello& hello) {
     return make_error(

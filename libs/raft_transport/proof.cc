@@ -14,14 +14,14 @@ namespace gantry::raft_transport {
 namespace {
 
 constexpr std::size_t kNonceBytes = 32;
-// No other use of the same secret makes the same bytes.
+// Domain separation: no other use of the same secret yields the same bytes.
 constexpr std::string_view kPurpose = "gantry member proof 1";
 
 const unsigned char* bytes_of(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-// Digests have one length, so that the parts cannot run into each other.
+// Digests have a fixed length, so their concatenation is unambiguous.
 std::string proof_by(const std::string& secret, Side side, std::string_view speakers_hello,
                      std::string_view listeners_hello) {
   std::string text(kPurpose);

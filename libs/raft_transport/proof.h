@@ -23,15 +23,16 @@ class Secrets {
  public:
   static constexpr std::size_t kSecretBytesMin = 16;
 
-  Secrets() = default;  // none: nothing is proved, and no proof asked for
-  // One secret a line. The first is used for proofs, all are accepted, so that another one can be
-  // brought in member by member. kInvalidArgument: none, or one that is too short.
+  Secrets() = default;  // without secrets, no proof is sent or required
+  // Parses one secret per line. The first is used for proofs, and all are accepted, so that a
+  // secret can be rotated member by member. Fails with kInvalidArgument if there is none or one is
+  // too short.
   static Result<Secrets> parse(std::string_view text);
 
   bool empty() const { return secrets_.empty(); }
-  // Of the speaker `side`; hellos as digests.
+  // Returns this member's proof. `side` is its own side; the hellos are given as digests.
   std::string prove(Side side, std::string_view own_hello, std::string_view their_hello) const;
-  // What the other side, `side`, has sent.
+  // Verifies the peer's proof. `side` is the peer's side.
   bool accepts(std::string_view proof, Side side, std::string_view own_hello,
                std::string_view their_hello) const;
 

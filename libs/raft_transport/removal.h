@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether the hellos of others show that a store is that of a removed member. Pure values.
+// Detects from the peers' hellos that a store belongs to a removed member. Pure values.
 #pragma once
 
 #include <optional>
@@ -9,12 +9,11 @@
 
 namespace gantry::raft_transport {
 
-// A membership without `own`, if most of its voters say that it is their newest one. The next
+// Returns a membership without `own`, if most of its voters report it as their newest. The next
 // change would have needed one of them, so `own` has not joined since. The two memberships must
-// have a member in common, or most of the earlier voters must have been replaced at their
-// addresses: a set that has begun again from empty stores must not push aside one that could still
-// elect a leader.
-// `others` come from trusted peers, and were said after the speaker of `own` had started.
+// share a member, or most of the earlier voters must have been replaced at their addresses: a set
+// that has restarted from empty stores must not displace one that could still elect a leader.
+// `others` must come from trusted peers, and have been sent after the sender of `own` started.
 std::optional<raft::Membership> membership_after_removal(const Hello& own,
                                                          std::span<const Hello> others);
 

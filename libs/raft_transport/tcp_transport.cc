@@ -14,9 +14,11 @@
 namespace gantry::raft_transport {
 namespace {
 constexpr Logger kLog("peer");
-// More than connecting takes; store times and the expiry of queue locks suffer from it.
+// Warn from this clock skew on. It exceeds connection delays, and affects store times and the
+// expiry of queue locks.
 constexpr std::int64_t kClocksApartMs = 5000;
-constexpr std::int64_t kRoundingMs = 10;  // wall and monotonic clock are not read at one moment
+// the wall and monotonic clocks are read at different instants
+constexpr std::int64_t kRoundingMs = 10;
 constexpr std::chrono::seconds kClockPeriod{1};
 
 Side side_of(const net::FrameChannel& channel) {
@@ -106,7 +108,7 @@ void TcpTransport::set_members(const raft::Membership& membership, bool given_up
   update_dials();
 }
 
-// Who spoke to the group of before.
+// Rejects connected peers that the current membership rules out.
 void TcpTransport::reject_non_members() {
   std::vector<std::pair<net::FrameChannel*, std::string>> refused;
   for (const auto& [id, link] : links_) {
@@ -194,7 +196,7 @@ void TcpTransport::flush() {
 
 void TcpTransport::on_open(net::FrameChannel& channel) {
   if (!started_) return channel.close("this member has not started yet");
-  report_clock();  // so that all peers have heard the same
+  report_clock();  // so that all peers know the same clock adjustment
   const std::string hello = own_hello();
   Link& link = links_[channel.id()];
   link.channel = &channel;
@@ -222,7 +224,7 @@ void TcpTransport::on_close(net::FrameChannel& channel) {
   const bool refused = it->second.refused;
   links_.erase(it);
   if (!hello) return;
-  // A refusal may follow a hello that was accepted here; without one, all was well.
+  // A rejection may follow an accepted hello. If none did, the peer's earlier problem is resolved.
   if (!refused) warnings_.settled(subject_of(channel, &*hello));
   kLog.info("a connection to member {} is gone address={} dialled=\"{}\"", hello->member_uuid,
             hello->address, channel.dialled());
@@ -251,7 +253,7 @@ void TcpTransport::on_hello(net::FrameChannel& channel, Hello hello) {
   if (link.refused) return;
   if (secrets_.empty() || link.proven) return admit(channel, std::move(hello));
   if (!hello.nonce.empty()) {
-    // Our own proof comes first: a refusal may tell the other one for good that it was given up.
+    // Send our proof first: the peer may need it to trust a rejection that excludes it for good.
     if (!link.claimed) {
       channel.send(encode(Proof{secrets_.prove(side_of(channel), link.said, link.heard)}), {});
     }
@@ -283,8 +285,8 @@ void TcpTransport::on_proof(net::FrameChannel& channel, const Proof& proof) {
 
 void TcpTransport::admit(net::FrameChannel& channel, Hello hello) {
   if (const auto fits = check_hello(self_, hello); !fits) {
-    // For good, and so from a member only: one with a proof, or whoever has gone on, whom this
-    // member knows.
+    // Exclusion is permanent, so accept it only from a peer that has a proof or is in this member's
+    // membership.
     const bool member =
         links_[channel.id()].proven || self_.membership.find(hello.member_uuid) != nullptr;
     if (member && gives_up(hello, self_) && callbacks_.given_up) {
@@ -305,7 +307,7 @@ void TcpTransport::admit(net::FrameChannel& channel, Hello hello) {
               link.proven);
     note_clock(link, hello);
   } else {
-    // Not measured again: this hello may have waited behind a lot of data.
+    // Do not measure the clock again: this hello may have been queued behind a lot of data.
     link.clock_ahead_ms += hello.clock_set_ms - link.hello->clock_set_ms;
   }
   problems_.erase(channel.dialled());
@@ -344,7 +346,7 @@ bool TcpTransport::settle_copies(net::FrameChannel& channel, const Hello& hello)
 }
 
 void TcpTransport::note_clock(Link& link, const Hello& hello) const {
-  if (hello.clock_ms == 0) return;  // not said
+  if (hello.clock_ms == 0) return;  // not reported
   const std::int64_t ahead_ms = std::min(hello.clock_ms, kClockMsMax) - clock_.wall_ms();
   link.clock_ahead_ms = ahead_ms;
   link.own_start_ms = own_start_ms();
@@ -355,7 +357,7 @@ void TcpTransport::note_clock(Link& link, const Hello& hello) const {
 }
 
 std::int64_t TcpTransport::clock_ahead_ms(const Link& link) const {
-  if (link.own_start_ms == 0) return 0;  // it has not said
+  if (link.own_start_ms == 0) return 0;  // the peer has not reported its clock
   const std::int64_t set_ms = own_start_ms() - link.own_start_ms;
   return std::abs(set_ms) <= kRoundingMs ? link.clock_ahead_ms : link.clock_ahead_ms - set_ms;
 }
@@ -412,15 +414,15 @@ void TcpTransport::refuse(net::FrameChannel& channel, const Hello& hello,
   channel.close("refused");
 }
 
-// Whom a line in the log is about. Who dials in has another port each time, and its host may be
-// that of a gateway: what it says of itself is better.
+// Identifies the peer for deduplicating warnings. An incoming connection has a new port each time,
+// and its host may be a gateway, so the identity in its hello is preferred.
 std::string TcpTransport::subject_of(const net::FrameChannel& channel, const Hello* hello) {
   if (!channel.dialled().empty()) return "dialled " + channel.dialled();
   return hello != nullptr ? fmt::format("member {} {}", hello->member_uuid, hello->address)
                           : "host " + channel.peer().host;
 }
 
-// A refused peer comes back every few seconds: only what is new is said aloud.
+// A rejected peer reconnects every few seconds, so only a new reason is logged.
 void TcpTransport::note_problem(const net::FrameChannel& channel, const Hello* hello,
                                 const std::string& reason) {
   const std::string& dialled = channel.dialled();
@@ -442,7 +444,7 @@ void TcpTransport::note_problem(const net::FrameChannel& channel, const Hello* h
   changed();
 }
 
-// --- asking -----------------------------------------------------------------------------------
+// --- queries ----------------------------------------------------------------------------------
 
 std::vector<Peer> TcpTransport::peers() const {
   std::vector<Peer> result;

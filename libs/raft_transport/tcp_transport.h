@@ -37,7 +37,7 @@ namespace gantry::raft_transport {
 // A connection whose hello was accepted.
 struct Peer {
   Hello hello;
-  std::string dialled;  // the address that was dialled for it; empty: it dialled us
+  std::string dialled;  // the address that we dialled; empty for an incoming connection
   // The peer's clock minus ours, minus the transit time of its first hello.
   std::int64_t clock_ahead_ms = 0;
   bool proven = false;  // it knows the secret
@@ -73,8 +73,8 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
 
   // Call before start(). `address` is an IP address; port 0 picks a free one. Returns the port.
   Result<std::uint16_t> listen(const std::string& address, std::uint16_t port);
-  // Peers that know a secret too have to prove it. Call it before start(), and again when the
-  // secrets change; open connections stay.
+  // Peers that also have a secret must prove it. Call this before start(), and again when the
+  // secrets change; existing connections stay open.
   void set_secrets(Secrets secrets) { secrets_ = std::move(secrets); }
   // Sets whether peers without a secret are rejected, including those already connected. Has no
   // effect if this member has no secrets.
@@ -102,7 +102,7 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
 
   const Hello& self() const { return self_; }
   std::vector<Peer> peers() const;  // newest first
-  // Addresses that are this member itself: its own, and those that answered with its uuid.
+  // The addresses of this member: its configured one, and those that responded with its uuid.
   const std::set<std::string>& own_addresses() const { return own_addresses_; }
   // The reason for each dialled address whose handshake was rejected, by either side.
   const std::map<std::string, std::string>& problems() const { return problems_; }
