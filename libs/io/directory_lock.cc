@@ -32,7 +32,7 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::acquire(const std::string&
     }
     return make_error(ErrorCode::kIo, fmt::format("lock {}: {}", path, std::strerror(errno)));
   }
-  // RocketMQ's content. Nobody reads it, so a full disk is no obstacle.
+  // Write the same content as RocketMQ. It is never read, so a full disk is not an error.
   if (::lseek(fd, 0, SEEK_END) == 0 && ::pwrite(fd, "lock", 4, 0) != 4 && errno != ENOSPC &&
       errno != EDQUOT) {
     return make_error(ErrorCode::kIo, fmt::format("write {}: {}", path, std::strerror(errno)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One process per store: an exclusive lock on the file `lock` in the store directory, as RocketMQ
-// takes it. The kernel drops it when the process ends, however it ends.
+// Allows only one process per store, with an exclusive lock on the file `lock` in the store
+// directory, as in RocketMQ. The kernel releases the lock when the process ends, even by a crash.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@ namespace gantry::io {
 
 class DirectoryLock {
  public:
-  // kConflict names the directory when another process holds it.
+  // Fails with kConflict, naming the directory, if another process holds the lock.
   static Result<std::unique_ptr<DirectoryLock>> acquire(const std::string& directory);
   ~DirectoryLock();
   DirectoryLock(const DirectoryLock&) = delete;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files behind an interface, so that tests and the simulator can lose, tear and refuse writes. This
-// is the only part of the data path that makes system calls on files. Implementations are as
+// An interface for files, so that tests and the simulator can lose, tear and fail writes. This is
+// the only part of the data path that makes system calls on files. Implementations are as
 // thread-safe as the kernel: different threads may call the same File at the same time.
 #pragma once
 
@@ -31,20 +31,20 @@ class File {
 
   // Writes all bytes, in order, from `offset` on. After an error any part may have been written.
   virtual Result<void> write_at(std::int64_t offset, std::span<const Slice> slices) = 0;
-  // Fewer bytes than asked for only at the end of the file.
+  // Reads fewer bytes than requested only at the end of the file.
   virtual Result<std::size_t> read_at(std::int64_t offset, std::span<char> out) = 0;
-  // As read_at, but nullopt instead of waiting for the disk, or if the file system cannot tell.
+  // Like read_at(), but returns nullopt if the read would block or the file system cannot tell.
   virtual Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                          std::span<char> out) = 0;
   // Later reads through this handle load only the pages that they ask for.
   virtual void disable_read_ahead() {}
   // Starts loading a range into the page cache. Waits only if the disk's request queue is full.
   virtual void start_loading(std::int64_t /*offset*/, std::int64_t /*size*/) {}
-  // True: nothing but zeros follow `offset`, which is known without reading them.
+  // Returns true if the file system knows, without reading, that only zeros follow `offset`.
   virtual bool is_hole_from(std::int64_t /*offset*/) { return false; }
-  // fdatasync. Of concurrent calls on one File only one hears of a failure: see reopen().
+  // Calls fdatasync. Only one of several concurrent calls on a File sees a failure; see reopen().
   virtual Result<void> sync() = 0;
-  // The same file, wherever it was moved, through a handle that hears of failures by itself.
+  // Opens another handle to the same file, even if it was renamed. It gets its own sync errors.
   virtual Result<std::unique_ptr<File>> reopen() = 0;
   // Makes the file `size` bytes long, its blocks reserved and reading as zeros. kDiskFull on
   // ENOSPC.
@@ -68,9 +68,9 @@ struct DirectoryEntry {
   bool is_directory = false;
 };
 
-// Blocks that are reserved for others count as neither, as in RocketMQ and in df's percentage.
+// Blocks reserved for other users are excluded, as in RocketMQ and in df's percentage.
 struct DiskSpace {
-  std::int64_t total_bytes = 0;      // used and available
+  std::int64_t total_bytes = 0;      // used plus available
   std::int64_t available_bytes = 0;  // to this process
 };
 
@@ -80,7 +80,7 @@ class FileSystem {
  public:
   virtual ~FileSystem() = default;
   virtual Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) = 0;
-  virtual Result<std::vector<DirectoryEntry>> list(const std::string& directory) = 0;  // by name
+  virtual Result<std::vector<DirectoryEntry>> list(const std::string& directory) = 0;  // sorted
   virtual Result<bool> exists(const std::string& path) = 0;
   virtual Result<void> create_directories(const std::string& path) = 0;
   virtual Result<void> remove(const std::string& path) = 0;  // a file
@@ -88,16 +88,16 @@ class FileSystem {
   virtual Result<void> rename(const std::string& from, const std::string& to) = 0;
   virtual Result<void> sync_directory(const std::string& path) = 0;
   virtual Result<DiskSpace> space(const std::string& path) = 0;
-  // Keeps other processes out of a store directory until what is returned is gone; kConflict names
-  // the directory when one is in. Systems in memory have no other processes.
+  // Locks a store directory against other processes until the result is destroyed. Fails with
+  // kConflict if another process holds the lock. In-memory file systems need no lock.
   virtual Result<std::shared_ptr<void>> lock_directory(const std::string& /*directory*/) {
     return std::shared_ptr<void>();
   }
-  // While a store directory is locked, its writes get some space that was set aside when the disk
-  // is full. allocate() does not. This call sets it aside, as far as there is room.
+  // Refills a locked store's space reserve, as far as free space allows. When the disk is full, the
+  // store's writes can use this reserve, but allocate() cannot.
   virtual void refill_space_reserve(const std::string& /*directory*/) {}
-  // Names the life of the kernel: when it changes, what was not synced may be lost. A volume can
-  // also lose that by itself. Empty: unknown.
+  // Identifies the current boot; empty if unknown. If it has changed, unsynced data may be lost. A
+  // volume can also lose unsynced data without a reboot.
   virtual std::string boot_id() { return {}; }
   // Memory that outlives the process, and is independent of the volumes. New words are 0.
   virtual Result<std::shared_ptr<VolatileWords>> open_volatile(const std::string& /*name*/) {
@@ -108,15 +108,16 @@ class FileSystem {
 
 FileSystem& posix_file_system();
 
-// kNotFound if there is no such file; kCorrupt if it is larger than `bytes_max`.
+// Fails with kNotFound if there is no such file, or kCorrupt if it is larger than `bytes_max`.
 Result<std::string> read_file(FileSystem& fs, const std::string& path,
                               std::size_t bytes_max = 1U << 30);
 // Suffix of the temporary file that write_file_atomically() leaves behind after a crash.
 inline constexpr std::string_view kTemporarySuffix = ".tmp";
-// Temporary file, fdatasync, rename, directory sync: the old or the new content, never a mixture.
+// Writes and syncs a temporary file, renames it, and syncs the directory. A crash leaves either the
+// old or the new content.
 Result<void> write_file_atomically(FileSystem& fs, const std::string& path, std::string_view bytes);
 
-// As create_directories, and what it made survives a power cut.
+// Like create_directories(), but the new directories survive a power cut.
 Result<void> create_directories_durably(FileSystem& fs, const std::string& path);
 
 std::string parent_directory(const std::string& path);

@@ -32,7 +32,7 @@ std::unexpected<Error> io_error(std::string_view what, const std::string& path, 
   return make_error(code, fmt::format("{} {}: {}", what, path, std::strerror(error)));
 }
 
-// True: the call that has failed with `error` is worth repeating. Leaves errno as it is.
+// Returns true if it has freed space, so that the failed call can be retried. Preserves errno.
 bool frees_space(const std::string& path, int error) {
   if (error != ENOSPC && error != EDQUOT) return false;
   const auto reserve = SpaceReserve::of(path);
@@ -41,7 +41,7 @@ bool frees_space(const std::string& path, int error) {
   return has_freed;
 }
 
-// Repeats a system call that finds the disk full while the store's reserve lasts.
+// Retries a system call that fails on a full disk, until the store's reserve is used up.
 int with_reserve(const std::string& path, const auto& call) {
   int result = call();
   while (result < 0 && frees_space(path, errno)) result = call();
@@ -115,7 +115,7 @@ class PosixFile final : public File {
     const ssize_t n = ::preadv2(fd_, &vector, 1, offset, RWF_NOWAIT);
     if (n == static_cast<ssize_t>(out.size())) return static_cast<std::size_t>(n);
     if (n >= 0) {
-      // Short: the end of the file, or the rest is not in the page cache.
+      // A short read means the end of the file, or that the rest is not in the page cache.
       const auto bytes = GANTRY_TRY(size());
       if (offset + n >= bytes) return static_cast<std::size_t>(n);
       return std::optional<std::size_t>{};
@@ -159,14 +159,13 @@ class PosixFile final : public File {
   }
 
   Result<void> allocate(std::int64_t bytes) override {
-    // Otherwise btrfs needs new blocks to overwrite allocated ones. It accepts this for empty
-    // files.
+    // Disable copy-on-write, or btrfs needs new blocks for overwrites. Works only on empty files.
     if (int flags = 0;
         is_on(fd_, BTRFS_SUPER_MAGIC) && ::ioctl(fd_, FS_IOC_GETFLAGS, &flags) == 0) {
       flags |= FS_NOCOW_FL;
       ::ioctl(fd_, FS_IOC_SETFLAGS, &flags);
     }
-    // An attempt that fails takes all free blocks for a moment, which other writes need.
+    // Check first: a failing fallocate briefly takes all free blocks, which other writes need.
     int error = has_capacity_for(bytes) ? EINTR : ENOSPC;
     while (error == EINTR) error = ::posix_fallocate(fd_, 0, bytes);
     if (error != 0) return io_error(fmt::format("allocate {} bytes for", bytes), path_, error);
@@ -182,7 +181,7 @@ class PosixFile final : public File {
   Result<void> zero(std::int64_t offset, std::int64_t bytes) override {
     if (bytes <= 0) return {};
     if (::fallocate(fd_, FALLOC_FL_ZERO_RANGE, offset, bytes) == 0) return {};
-    // xfs wants free blocks for that call, but none to overwrite the old ones.
+    // xfs needs free blocks for that call, but none to overwrite the old ones.
     if (errno != EOPNOTSUPP && errno != ENOSPC && errno != EDQUOT)
       return io_error("zero", path_, errno);
     static const std::vector<char> zeros(1U << 20);

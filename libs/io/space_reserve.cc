@@ -13,7 +13,7 @@ namespace gantry::io {
 namespace {
 
 constexpr std::int64_t kPartBytesMax = 4 << 20;
-constexpr std::int64_t kPartsInVolume = 256;  // on a small volume
+constexpr std::int64_t kPartsInVolume = 256;  // a part takes at most 1/256 of the volume
 
 struct OpenReserves {
   std::mutex mutex;
@@ -52,7 +52,7 @@ void SpaceReserve::refill() {
     if (::statvfs(store_.c_str(), &volume) != 0) return;
     const auto total = static_cast<std::int64_t>(volume.f_blocks * volume.f_frsize);
     const std::int64_t bytes = std::min(kPartBytesMax, total / kPartsInVolume);
-    // Not from the space that a release has just freed.
+    // Do not take back the space that a release has just freed.
     if (static_cast<std::int64_t>(volume.f_bavail * volume.f_frsize) < 2 * bytes * kParts) return;
     ::mkdir(directory().c_str(), 0755);
     const int fd = ::open(part(number).c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);

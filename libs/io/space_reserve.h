@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Disk space that a store keeps for the day when its volume is full. Starting, checkpoints and the
+// Disk space that a store sets aside for when its volume is full. Start-up, checkpoints and the
 // snapshot that lets retention delete files all need new blocks, and on copy-on-write file systems
 // every write does. Private to libs/io. Any thread.
 #pragma once
@@ -15,14 +15,14 @@ class SpaceReserve {
  public:
   // Serves the files below `store` for as long as the result lives.
   static std::shared_ptr<SpaceReserve> open(const std::string& store);
-  // Null: `path` belongs to no open store.
+  // Returns null if `path` belongs to no open store.
   static std::shared_ptr<SpaceReserve> of(const std::string& path);
 
   explicit SpaceReserve(std::string store) : store_(std::move(store)) {}
 
-  // Allocates what is missing, as far as the volume has room to spare.
+  // Allocates the missing parts, as far as the volume has space to spare.
   void refill();
-  // Frees a part. False: nothing is left.
+  // Frees one part. Returns false if none is left.
   bool release_part();
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bytes that are written once, in order, and read in pieces. A few stay in memory and the rest is
-// in a file, so a spool of any size takes little memory. It never syncs. One thread at a time.
+// A buffer that is written once, in order, and read in pieces. It spills to a file, so a spool of
+// any size takes little memory. It never syncs. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +19,12 @@ class Spool {
   using Open = std::move_only_function<Result<std::unique_ptr<File>>()>;
   static constexpr std::size_t kKeptBytesMax = 4U << 20;
 
-  // This one has no file, and keeps everything in memory.
+  // Creates a spool without a file, which keeps everything in memory.
   explicit Spool(std::string bytes = {});
-  // Calls `open` when there are too many bytes, and writes them into that file from `offset` on.
+  // Calls `open` once `kept_bytes_max` is exceeded, and spills into that file from `offset` on.
   Spool(Open open, std::int64_t offset, std::size_t kept_bytes_max = kKeptBytesMax);
-  // Its file is deleted as soon as it is open. If the disk is full, the rest stays in memory.
+  // Spills to a file that is unlinked once it is open. If the disk is full, the rest stays in
+  // memory.
   static Spool temporary(FileSystem& fs, std::string path,
                          std::size_t kept_bytes_max = kKeptBytesMax);
   // The content of `file` from `offset` on. It is read once, for the checksum. The spool is still
@@ -40,7 +41,7 @@ class Spool {
   std::uint32_t checksum() const { return checksum_; }  // CRC-32
   // Returns fewer bytes only at the end. `offset` is between 0 and size(). May wait for the disk.
   Result<std::string> read(std::int64_t offset, std::int64_t bytes_max) const;
-  // Reads everything. kCorrupt, after the last piece, if that is not what was written.
+  // Reads everything. Fails with kCorrupt, after the last piece, if the checksum does not match.
   Result<void> for_each_piece(const std::function<void(std::string_view)>& take) const;
 
  private:
@@ -53,7 +54,7 @@ class Spool {
   std::int64_t offset_ = 0, written_ = 0;
   std::size_t kept_bytes_max_;
   bool needs_file_ = true;
-  std::string kept_;  // follows what is written
+  std::string kept_;  // the bytes in memory, which follow those in the file
   std::uint32_t checksum_ = 0;
   Result<void> status_;
 };

@@ -19,7 +19,7 @@ class TwoSlotFile {
   static constexpr std::size_t kSlotBytes = 4096;
   static constexpr std::size_t kPayloadBytesMax = kSlotBytes - 20;
 
-  // Opens or creates. kCorrupt when the file has content but no valid slot.
+  // Opens or creates the file. Fails with kCorrupt if it has content but no valid slot.
   static Result<std::unique_ptr<TwoSlotFile>> open(FileSystem& fs, const std::string& path);
 
   // The newest valid payload; nullopt for a new file.

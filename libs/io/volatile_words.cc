@@ -20,7 +20,8 @@ std::string volatile_path(const std::string& name) {
                      directory != nullptr && *directory != '\0' ? directory : "/dev/shm", name);
 }
 
-// Everybody may create files in /dev/shm. The blocks are allocated, so a store cannot fail.
+// Checks the owner, because any user can create files in /dev/shm. Allocates the blocks, so that a
+// write to the mapping cannot fail.
 Result<void*> map_own_file(int fd) {
   struct stat file{};
   if (::fstat(fd, &file) != 0) return make_error(ErrorCode::kIo, std::strerror(errno));

@@ -10,7 +10,7 @@
 
 namespace gantry::io {
 
-// In $GANTRY_RUNTIME_DIR, or else in /dev/shm. New ones are 0.
+// Maps a file in $GANTRY_RUNTIME_DIR, or else in /dev/shm. New words are 0.
 Result<std::shared_ptr<VolatileWords>> map_volatile_words(const std::string& name);
 void unlink_volatile_words(const std::string& name);
 
