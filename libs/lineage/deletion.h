@@ -7,18 +7,18 @@
 
 namespace gantry::lineage {
 
-// The copy that stays.
+// The copy that is kept.
 struct Successor {
-  Relation relation;  // to the copy that goes
+  Relation relation;  // its relation to the copy that is deleted
   bool is_intact = true;
   bool has_segments = true;  // false if some or all of its segments were left out
 };
 
 struct Deletion {
   std::optional<Successor> successor{};
-  bool has_segments = false;  // of the copy that goes
-  // By retention, a purge, forced cleaning, a deletion or --accept-loss. An option that copies less
-  // requests no loss.
+  bool has_segments = false;  // whether the copy that is deleted has segments
+  // Set by retention, a purge, forced cleaning, a deletion or --accept-loss. An option that merely
+  // copies less data does not request a loss.
   bool is_loss_requested = false;
 };
 

@@ -9,7 +9,7 @@
 namespace gantry::lineage {
 namespace {
 
-// What one lineage has in addition to another.
+// Summarizes the branches that one lineage has and another lacks.
 struct OwnBranches {
   bool any = false, has_copy = false, has_unplaced = false;
   LogPosition first_at{INT64_MAX};

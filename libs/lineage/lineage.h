@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The history of a copy of a broker set's log, and how two copies relate
+// The lineage (branches and terms) of a copy of a broker set's log, and how two copies relate
 // (docs/internals/adr/0056-lineage.md). A copy is a store, a backup or a recovery point. Pure
 // functions.
 #pragma once
@@ -24,11 +24,11 @@ struct Branch {
   // A recovery or promotion ends the log that it branches from. After a restore or drill, that log
   // may still be in use.
   bool supersedes = false;
-  std::optional<LogPosition> at{};  // if it is unknown, the terms tell
+  std::optional<LogPosition> at{};  // if unknown, it is derived from the terms
 };
 
-// A store that starts from an older copy of itself cannot know that. It begins a term that its
-// original never had, though, so every term is a possible branch.
+// A store that starts from an older copy of itself cannot detect that. But it begins a term that
+// its original never had, so every term is a possible branch.
 struct TermBegin {
   Term term;
   LogPosition start;
@@ -41,21 +41,21 @@ inline constexpr std::size_t kTermsMax = 1000;
 struct Lineage {
   std::set<std::string> names{};   // copies of one broker set share at least one of these ids
   std::vector<Branch> branches{};  // the oldest first
-  std::vector<TermBegin> terms{};  // the latest ones, without a gap, by start
+  std::vector<TermBegin> terms{};  // the latest ones, without a gap, sorted by start
   LogPosition end{};
 };
 
 // Leaves out the terms that start at or after `end`.
 Lineage lineage_of(const raft::Membership& membership, std::vector<TermBegin> terms,
                    LogPosition end);
-// Adds what `more` knows of the same log to `terms`.
+// Merges `more`, which describes the same log, into `terms`.
 void merge_terms(std::vector<TermBegin>& terms, std::span<const TermBegin> more);
 std::string encode_terms(std::span<const TermBegin> terms, std::size_t latest = kTermsMax);
 Result<std::vector<TermBegin>> decode_terms(std::string_view text);
 
 struct Relation {
   enum class Kind : std::uint8_t {
-    kContinues,  // it has all of the other's history, or the same
+    kContinues,  // it contains the other's whole log, or equals it
     kPrecedes,   // the other continues it
     kDiverged,
     kForeign,  // they are copies of different broker sets
@@ -70,7 +70,7 @@ struct Relation {
   bool continues() const { return kind == Kind::kContinues; }
 };
 
-// How `one` relates to `other`. `compared` is the end of a range that both have byte for byte.
+// Returns how `one` relates to `other`. `compared` ends a range known to be identical in both.
 Relation relate(const Lineage& one, const Lineage& other, LogPosition compared = {});
 
 }  // namespace gantry::lineage
