@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The network between simulated machines: delays, loss, duplication, reordering, one- and two-way
-// partitions, clogging. What arrives is what was sent. For tests only.
+// partitions, clogging. Messages are never altered. For tests only.
 #pragma once
 
 #include <cstdint>
@@ -20,19 +20,19 @@ class Network {
   explicit Network(World& world) : world_(world) {}
 
   std::int64_t delay_us_max = 500;
-  std::int64_t slow_one_in = 0;  // a message that takes up to `slow_us_max`: reordering
+  std::int64_t slow_one_in = 0;  // one in this many takes up to `slow_us_max`, which reorders
   std::int64_t slow_us_max = 200'000;
   std::int64_t lose_one_in = 0;
   std::int64_t double_one_in = 0;
-  bool keeps_order = false;  // between two machines, as one connection does
+  bool keeps_order = false;  // per pair of machines, like a TCP connection
 
-  // Messages of `from` do not reach `to`.
+  // Drops the messages from `from` to `to`.
   void cut(Address from, Address to) { cut_.insert({from, to}); }
   void heal() {
     cut_.clear();
     clogged_.clear();
   }
-  // Messages of the pair arrive only after `for_us`.
+  // Holds back the messages from `from` to `to` for the next `for_us`.
   void clog(Address from, Address to, std::int64_t for_us) {
     clogged_[{from, to}] = world_.now_us() + for_us;
   }
@@ -66,7 +66,8 @@ class Network {
   World& world_;
   std::set<std::pair<Address, Address>> cut_;
   std::map<std::pair<Address, Address>, std::int64_t> clogged_;
-  std::map<std::pair<Address, Address>, std::int64_t> arrived_us_;  // what was sent last
+  // arrival of the last message sent
+  std::map<std::pair<Address, Address>, std::int64_t> arrived_us_;
 };
 
 }  // namespace gantry::sim

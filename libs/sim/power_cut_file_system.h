@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// A disk in memory whose power can be cut. What was not synced may be there afterwards or not:
+// An in-memory disk whose power can be cut. Unsynced changes may or may not survive:
 //
 //   bytes        per page of 4 KiB kept, lost or torn (each 512-byte sector kept or lost)
 //   file sizes   the new or the synced one
 //   directories  creations, renames and removals of one directory take effect in order, so a prefix
 //                of the unsynced ones is kept (as journalling file systems do)
 //
-// after_power_cut() makes the disk that the next boot finds; the running one is not disturbed, so a
-// test may cut while threads write. `before` sees every operation that changes something, and its
-// error becomes the operation's: for faults, for the order of operations, and for cutting in the
-// middle. Thread-safe.
+// after_power_cut() returns the disk as the next boot would find it. The running disk is unchanged,
+// so a test may cut while threads write. `before` is called for every modifying operation, and its
+// error fails the operation. Tests use it to inject faults, check the order of operations, and cut
+// the power midway. Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -35,15 +35,15 @@ class PowerCutFileSystem final : public io::FileSystem {
   static constexpr std::size_t kPageBytes = 4096;
   static constexpr std::size_t kSectorBytes = 512;
 
-  // Called without a lock, on the thread of the operation; set it while no other thread is at work.
+  // Called without a lock, on the operation's thread. Set it only while no other thread is active.
   std::function<Result<void>(DiskOperation, const std::string& path)> before;
-  // Whether what is read now is not in the page cache. Without it, everything is.
+  // Returns whether the current read misses the page cache. If unset, every read hits.
   std::function<bool()> cold;
   // These two are only for space().
   bool is_nearly_full = false;
   std::int64_t total_bytes = 1LL << 40;
 
-  // What the next boot finds, chosen by `seed`.
+  // Returns the disk as the next boot finds it. `seed` selects the changes that survive.
   std::unique_ptr<PowerCutFileSystem> after_power_cut(std::uint32_t seed) const {
     const std::lock_guard lock(mutex_);
     std::mt19937 random(seed);
@@ -59,7 +59,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     return next;
   }
 
-  // The volume is detached and attached again. The machine, with its shared memory, runs on.
+  // Simulates detaching and reattaching the volume. The machine and its shared memory survive.
   std::unique_ptr<PowerCutFileSystem> after_losing_the_page_cache(std::uint32_t seed) const {
     auto next = after_power_cut(seed);
     next->boot_ = boot_;
@@ -85,7 +85,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     for (const auto& [name, node] : it->second) result.push_back(name);
     return result;
   }
-  // Changes a byte behind everybody's back, as a failing disk does.
+  // Changes bytes silently, as a failing disk does.
   void overwrite(const std::string& path, std::size_t at, std::string_view bytes) {
     const std::lock_guard lock(mutex_);
     const NodePtr node = find(path);
@@ -164,7 +164,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     change(io::parent_directory(path), {name_of(path), nullptr});
     return {};
   }
-  // Files only; both names in one directory.
+  // Supports only files, and only within one directory.
   Result<void> rename(const std::string& from, const std::string& to) override {
     GANTRY_TRY(ask(DiskOperation::kRename, to));
     const std::lock_guard lock(mutex_);
@@ -189,15 +189,14 @@ class PowerCutFileSystem final : public io::FileSystem {
  private:
   struct Node {
     bool is_directory = false;
-    std::string bytes;            // what readers see
-    std::string synced;           // what a power cut leaves at least
-    std::set<std::size_t> dirty;  // pages that differ in between
+    std::string bytes;            // the content that readers see
+    std::string synced;           // the content as of the last sync
+    std::set<std::size_t> dirty;  // pages in which the two differ
   };
   using NodePtr = std::shared_ptr<Node>;
   using Directories = std::map<std::string, std::map<std::string, NodePtr>>;
 
-  // One step in a directory: `name` becomes `node` (null: is gone), `old_name` goes in the same
-  // step.
+  // An atomic directory change: points `name` to `node` (null removes it), and removes `old_name`.
   struct Change {
     std::string name;
     NodePtr node;
@@ -331,7 +330,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     unsynced_[parent].push_back(std::move(c));
   }
 
-  // Copies what `kept` holds below `path` to `to`, with the bytes that survive.
+  // Copies the files of `kept` below `path` to `to`, with the bytes that survive.
   static void keep_reachable(const std::string& path, const Directories& kept, std::mt19937& random,
                              PowerCutFileSystem& to) {
     const std::string key = path.empty() ? "/" : path;
@@ -377,7 +376,7 @@ class PowerCutFileSystem final : public io::FileSystem {
   mutable std::mutex mutex_;
   int boot_ = 1;
   std::map<std::string, std::shared_ptr<io::VolatileWords>> volatile_;  // on the log's shard only
-  Directories directories_{{"/", {}}};                                  // what everybody sees
+  Directories directories_{{"/", {}}};                                  // includes unsynced changes
   Directories synced_{{"/", {}}};
   std::map<std::string, std::vector<Change>> unsynced_;
 };

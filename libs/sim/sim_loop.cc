@@ -45,7 +45,7 @@ class SimLoop::SimWorker final : public runtime::TaskRunner {
   SimWorker(SimLoop& loop) : loop_(loop), queue_(std::make_shared<Queue>()) {}
   ~SimWorker() override {
     queue_->closed = true;
-    if (!loop_.alive()) return;  // killed: what was queued never ran
+    if (!loop_.alive()) return;  // a killed process never runs its queued tasks
     while (!queue_->tasks.empty()) {
       Task task = std::move(queue_->tasks.front());
       queue_->tasks.pop_front();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The event loop and the workers of one simulated process. A process can be killed (nothing of it
-// runs any more) and paused (what is due runs when it goes on, late).
+// The event loop and the workers of one simulated process. A killed process runs no further tasks.
+// A paused process runs its overdue tasks when it resumes.
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@
 
 namespace gantry::sim {
 
-// Thrown where a process would end itself; caught by its loop, never by the process.
+// Thrown where a real process would exit. Only the loop may catch it.
 struct ProcessEnded {
   std::string last_words;
 };
@@ -21,22 +21,22 @@ struct ProcessEnded {
 class SimLoop final : public runtime::Loop {
  public:
   struct Delays {
-    std::int64_t worker_us = 200;     // a task of a worker takes up to this long
-    std::int64_t slow_worker_us = 0;  // now and then this long (a hanging disk)
+    std::int64_t worker_us = 200;     // a worker's task takes up to this long
+    std::int64_t slow_worker_us = 0;  // or occasionally this long (a hanging disk)
     std::int64_t slow_one_in = 0;
   };
 
-  // `ended` runs when the process has ended itself, outside of its code.
+  // `ended` runs after the process has exited by itself, outside of the process's code.
   SimLoop(World& world, std::function<void(const std::string&)> ended);
   ~SimLoop() override;
 
-  // Nothing of the process runs from now on.
+  // No task of the process runs after this call.
   void kill() { *alive_ = false; }
   void pause(std::int64_t for_us);
   bool alive() const { return *alive_; }
   Delays delays;
 
-  // Runs `task` as the process's own code: faults end the process.
+  // Runs `task` as part of the process, so that a fatal error ends the process.
   void enter(Task& task);
 
   void post(Task task) override;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The time of a simulation: a virtual clock and the events that are to come, in one thread. Equal
-// seeds give equal runs. For tests only.
+// Simulated time: a virtual clock and a queue of future events, on one thread. Equal seeds give
+// equal runs. For tests only.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace gantry::sim {
 
-// Thrown by World::spend when a run has taken more steps than it may: it would not end.
+// Thrown by World::spend() when a run exceeds its step limit, which suggests an endless loop.
 struct StepsExhausted {
   std::int64_t at_us;
   std::uint64_t steps;
@@ -28,14 +28,14 @@ class World {
   explicit World(std::uint64_t seed) : random_(seed) {}
 
   std::int64_t now_us() const { return now_us_; }
-  // Runs `event` after `delay_us`; events of one moment run in the order they were given.
+  // Runs `event` after `delay_us`. Simultaneous events run in the order they were scheduled.
   void at(std::int64_t delay_us, Event event) {
     if (free_.empty()) free_.push_back(&slots_.emplace_back());
     *free_.back() = std::move(event);
     events_.push({now_us_ + std::max<std::int64_t>(delay_us, 0), next_++, free_.back()});
     free_.pop_back();
   }
-  // Runs events until `until_us`; false when there are none left before.
+  // Runs the events that are due up to `until_us`.
   void run_until(std::int64_t until_us) {
     while (!events_.empty() && events_.top().at_us <= until_us) step();
     now_us_ = std::max(now_us_, until_us);
@@ -54,19 +54,20 @@ class World {
   // Time passes while nothing runs, as on suspended machines. Overdue events keep their order.
   void leap(std::int64_t us) { now_us_ += us; }
   std::uint64_t steps() const { return steps_; }
-  // How many steps there may be; equal seeds reach it at the same step on every machine.
+  // The step limit. Unlike a timeout, it stops a given seed at the same point on every machine.
   std::uint64_t steps_max = UINT64_MAX;
-  // Counts a step: an event, or what one event may do without end, such as a write to a disk.
+  // Counts a step: an event, or an action that one event could repeat forever, such as a disk
+  // write.
   void spend() {
     if (++steps_ > steps_max) throw StepsExhausted{now_us_, steps_max};
   }
 
-  // [0, bound)
+  // Returns a number in [0, bound).
   std::int64_t random(std::int64_t bound) {
     return static_cast<std::int64_t>(random_() %
                                      static_cast<std::uint64_t>(std::max<std::int64_t>(bound, 1)));
   }
-  // True once in `n`.
+  // Returns true with probability 1/n.
   bool one_in(std::int64_t n) { return random(n) == 0; }
   std::uint64_t seed() { return random_(); }
 
