@@ -20,7 +20,7 @@ constexpr std::size_t kHeaderBytes = 40;
 constexpr std::size_t kSlotBytes = 4;
 constexpr std::size_t kEntryBytes = 20;
 constexpr std::int64_t kMillisPerSecond = 1000;
-// Links followed in one file: a damaged or flooded slot must not occupy the reader for minutes.
+// Limits the links followed per file, so that a corrupt or crowded slot cannot block the reader.
 constexpr int kChainMax = 1 << 20;
 
 struct Header {
@@ -80,7 +80,7 @@ class ApacheIndex::IndexFile {
           search.wants(at_ms, at_ms + kMillisPerSecond - 1)) {
         search.accept(entry.position);
       }
-      // Links lead to older entries, which have lower numbers; so this ends.
+      // Links lead to older entries, which have lower numbers, so the loop terminates.
       if (entry.previous < 0 || entry.previous >= *number) {
         return corrupt_file(path(), fmt::format("entry {} links to {}", *number, entry.previous));
       }
@@ -108,7 +108,7 @@ class ApacheIndex::IndexFile {
                .index_count = load_be<std::int32_t>(raw.data() + 36)};
     const bool counted =
         header_.index_count >= 0 && static_cast<std::uint32_t>(header_.index_count) <= entries_max_;
-    // Store times are not below zero, and end_ms below begin_ms only if a clock was set back.
+    // Store times are never negative, but end_ms can precede begin_ms if a clock was set back.
     const bool plausible = header_.begin.v >= 0 && header_.end >= header_.begin &&
                            header_.begin_ms >= 0 && header_.end_ms >= 0 &&
                            header_.begin_ms < std::numeric_limits<std::int64_t>::max() / 2;
@@ -134,7 +134,7 @@ class ApacheIndex::IndexFile {
     GANTRY_TRY(
         read(static_cast<std::int64_t>(kHeaderBytes + std::uint64_t{slot} * kSlotBytes), raw));
     const auto number = load_be<std::int32_t>(raw.data());
-    // RocketMQ takes a slot beyond its count for empty; the count is written later than the slot.
+    // Like RocketMQ, treat a slot beyond the count as empty: the count is written after the slot.
     return number > 0 && number < header_.index_count ? number : 0;
   }
 
@@ -188,7 +188,7 @@ Result<void> ApacheIndex::load() {
                 file.error().message);
       complete_ = false;
     } else if ((*file)->header().end_ms > options_.trusted_up_to_ms) {
-      // It and what follows will be indexed again, from indexed_up_to() on.
+      // This file's records and all later ones will be indexed again, from indexed_up_to() on.
       kLog.info("not using an index file that RocketMQ may not have completed file={}",
                 (*file)->path());
       break;

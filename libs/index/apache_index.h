@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The key index files that Apache RocketMQ left behind (`store/index/<yyyyMMddHHmmssSSS>`), read
-// only, so that a store that was taken over stays searchable without reading its log again. Nothing
-// in the files is trusted: counts, links and sizes are checked against the file. File format:
-// docs/internals/formats/key-index.md.
+// Reads the key index files that Apache RocketMQ left behind (`store/index/<yyyyMMddHHmmssSSS>`),
+// so that a store that was taken over stays searchable without rescanning its log. The files are
+// not trusted: counts, links and sizes are checked. Format: docs/internals/formats/key-index.md.
 //
-// Opened at start; afterwards every function may be called from every thread. search() waits for
-// the disk. Usually handed to KeyIndex, which asks it on its reader thread.
+// Opened at start; afterwards any thread may call any function. search() waits for the disk.
+// Usually passed to KeyIndex, which searches it on its reader thread.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +25,8 @@ struct ApacheIndexOptions {
   // The broker's maxHashSlotNum and maxIndexNum; they decide the size of a file.
   std::uint32_t hash_slots = 5'000'000;
   std::uint32_t entries_max = 20'000'000;
-  // After an unclean stop: the checkpoint's indexMsgTimestamp. Files with newer entries may lack
-  // pages; RocketMQ deletes them at its next start, here they are left alone and not used.
+  // After an unclean stop, set this to the checkpoint's indexMsgTimestamp. Files with newer entries
+  // may lack pages. RocketMQ would delete them at its next start; Gantry ignores them.
   std::int64_t trusted_up_to_ms = std::numeric_limits<std::int64_t>::max();
   io::FileSystem* files = nullptr;  // posix_file_system() if null; must outlive the index
 };
@@ -39,29 +38,29 @@ class ApacheIndex {
     LogPosition position{0};
   };
 
-  // A directory that does not exist is an index without files. A file that cannot be used is named
-  // in the log and left out (see complete()).
+  // A missing directory is an index without files. An unusable file is logged and skipped (see
+  // complete()).
   static Result<std::unique_ptr<ApacheIndex>> open(const std::string& directory,
                                                    ApacheIndexOptions options);
   ~ApacheIndex();
   ApacheIndex(const ApacheIndex&) = delete;
   ApacheIndex& operator=(const ApacheIndex&) = delete;
 
-  // Records that begin below this position are indexed here; the one at it may be in part. 0 if
-  // there are no files.
+  // Records that begin below this position are indexed; the record at it may be partly indexed.
+  // Returns 0 if there are no files.
   LogPosition indexed_up_to() const;
   Last last() const;
   std::size_t file_count() const;
   // False if files were left out, so that older keys may be missing.
   bool complete() const { return complete_; }
 
-  // Offers matches below `end`, newest first. RocketMQ keeps seconds, so at the ends of the time
-  // range entries count that lie up to a second outside. An error (kCorrupt, kIo) means that some
-  // may be missing; what was found is in `search`.
+  // Adds the matches below `end` to `search`, newest first. RocketMQ stores seconds, so entries up
+  // to a second outside the time range also match. After an error (kCorrupt, kIo), `search` holds
+  // the matches found so far.
   Result<void> search(KeySearch& search, LogPosition end) const;
 
-  // The log begins at `begin`: forgets files whose entries all lie below and returns their paths;
-  // the caller deletes them, as RocketMQ would.
+  // Drops the files whose entries all lie below the log's new `begin`, and returns their paths. The
+  // caller deletes them, as RocketMQ would.
   std::vector<std::string> forget_below(LogPosition begin);
 
  private:

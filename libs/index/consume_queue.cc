@@ -16,7 +16,7 @@ constexpr std::int64_t kScanEntries = 3000;  // a part of a file's 300,000
 constexpr std::int64_t kPrefetchEntries = 4096;
 constexpr std::size_t kEntry = ConsumeQueue::kEntryBytes;
 
-// The first of [from, to) for which pred is false, pred being true before and false after.
+// Returns the first offset in [from, to) for which `pred` is false, like std::partition_point.
 template <class Pred>
 Result<QueueOffset> partition_point(QueueOffset from, QueueOffset to, Pred&& pred) {
   while (from < to) {
@@ -79,8 +79,8 @@ std::optional<SavedQueue> ConsumeQueue::save() const {
   return SavedQueue{.file_count = count, .first_file = files_.front(), .min = min_, .max = max_};
 }
 
-// Where a file is missing, the queue begins behind it if that part is older than what the log will
-// bring again; else it ends there, and the missing file comes again with all that followed it.
+// Handles missing files. If the part after a gap predates the replay, the queue begins there.
+// Otherwise it ends at the gap, and the replay rebuilds the missing file and all later ones.
 Result<void> ConsumeQueue::keep_one_run(LogPosition log_applied) {
   for (std::size_t i = files_.size() - 1; i > 0; --i) {
     if (files_[i - 1] + file_bytes_ == files_[i]) continue;
@@ -98,7 +98,7 @@ Result<void> ConsumeQueue::keep_one_run(LogPosition log_applied) {
   return {};
 }
 
-// The first entry of the file that leads to a message.
+// Whether the file's first non-blank entry points below `log_applied`.
 Result<bool> ConsumeQueue::begins_below(std::int64_t file, LogPosition log_applied) {
   QueueOffset real(file / kEntryBytes);
   for (auto entry = read_disk(real); entry && entry->blank(); entry = read_disk(real)) ++real;
@@ -110,11 +110,11 @@ Result<bool> ConsumeQueue::lies_below(QueueOffset offset, LogPosition log_applie
   return entry.size > 0 && entry.position < log_applied;
 }
 
-// Nothing that was written is missing: entries lie in the order of their positions.
+// Finds the queue's end if no write was lost. The entries are then sorted by position.
 Result<QueueOffset> ConsumeQueue::end_of_whole(LogPosition log_applied) {
   const QueueOffset first(files_.front() / kEntryBytes);
   const QueueOffset limit((files_.back() + file_bytes_) / kEntryBytes);
-  // Doubling from the last file's start: each page that is read behind the end takes memory.
+  // Search exponentially from the last file's start: each page read beyond the end takes memory.
   const auto is_below = [&](QueueOffset i) { return lies_below(i, log_applied); };
   const QueueOffset last_file(files_.back() / kEntryBytes);
   QueueOffset from = first;
@@ -127,10 +127,10 @@ Result<QueueOffset> ConsumeQueue::end_of_whole(LogPosition log_applied) {
   return partition_point(from, limit, is_below);
 }
 
-// Behind what was synced anything may be there: zeros, whole entries, and such of which a part is
-// missing, so that a position looks lower than it is. The first entry of a file is whole or zero,
-// as no block of a disk ends in it; from there on the first that does not follow the one before is
-// the end. Blanks belong to the entry behind them.
+// Finds the queue's end after lost writes. The unsynced part can hold zeros, whole entries, and
+// torn entries whose position looks too low. A file's first entry is whole or zero, as it spans no
+// disk blocks. From there, the first entry that is out of order marks the end. Blanks belong to the
+// next entry.
 Result<QueueOffset> ConsumeQueue::end_among_pieces(LogPosition log_applied) {
   std::size_t file = files_.size() - 1;
   while (file > 0) {
@@ -169,8 +169,8 @@ Result<void> ConsumeQueue::erase_behind_max(bool writes_lost) {
   return zero_written(*file, from - files_.back(), writes_lost);
 }
 
-// Only what is not zero is overwritten: the rest has no blocks yet, and the disk may be full. What
-// was not synced may be there in pieces after a power cut; else entries have no gap.
+// Overwrites only nonzero bytes, because the rest has no blocks yet and the disk may be full. After
+// a power cut, unsynced entries may be scattered; otherwise they have no gap.
 Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool writes_lost) {
   std::string bytes(writes_lost ? 64 << 10 : 4 << 10, '\0');
   while (at < file_bytes_) {
@@ -185,13 +185,13 @@ Result<void> ConsumeQueue::zero_written(io::File& file, std::int64_t at, bool wr
                            static_cast<std::int64_t>(last - first + 1)));
       mark_unsynced(open_start_);
     }
-    if (n < want) {  // its size was lost
+    if (n < want) {  // the file's size was not synced
       mark_unsynced(open_start_);
       return file.truncate(file_bytes_);
     }
     if (first == std::string_view::npos && !writes_lost) return {};
     at += static_cast<std::int64_t>(want);
-    // Its last byte is still read, to see whether it has its size.
+    // Skip the hole, but read the last byte to check the file's size.
     if (at < file_bytes_ && file.is_hole_from(at)) at = file_bytes_ - 1;
   }
   return {};
@@ -202,11 +202,11 @@ void ConsumeQueue::append(QueueOffset offset, const QueueEntry& entry) {
   const bool was_empty = min_ >= max_;
   if (offset > max_) first_gap_ = std::min(first_gap_, max_);
   if (files_.empty() && tail_.empty() && offset.v > 0) {
-    // The first message of a queue whose beginning is gone (retention, or another member's log).
+    // This is the first message of a queue whose start was trimmed, here or on another member.
     const std::int64_t file_start = offset.v - offset.v % entries_per_file();
     max_ = written_ = tail_start_ = QueueOffset(file_start);
   }
-  // Also if a power cut has left a file of blanks: readers look for earlier messages in the bucket.
+  // Do this even if a power cut left a file of blanks, so that readers look below it in the bucket.
   if (was_empty) min_ = offset;
   if (tail_.empty()) tail_start_ = max_;
   while (max_ < offset) {

@@ -23,9 +23,9 @@
 
 namespace gantry::index {
 
-// Shared by the queues of a store. While `on_damage` is set, they check what they read.
+// Shared by the queues of a store. While `on_damage` is set, they validate the entries they read.
 struct DamageWatch {
-  const LogPosition* log_end = nullptr;  // no entry leads beyond it
+  const LogPosition* log_end = nullptr;  // no valid entry points beyond it
   std::function<void()> on_damage{};
 };
 
@@ -34,41 +34,40 @@ class ConsumeQueue {
  public:
   static constexpr std::int64_t kEntryBytes = QueueEntry::kBytes;
 
-  // `open_files`: shared with other queues; null: one file stays open.
+  // `open_files` is shared with other queues. If it is null, the queue keeps one file open.
   ConsumeQueue(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
                OpenFiles* open_files = nullptr, const DamageWatch* watch = nullptr);
 
-  // Finds [min, max) of what is on disk and erases entries at or beyond `log_applied`: they come
-  // again when the log is replayed from there, or never, and must not be met by a later load.
-  // `writes_lost`: of such entries pieces may be there, and some behind zeros (the machine went
-  // down).
+  // Finds [min, max) from the files. Erases the entries at or beyond `log_applied`, so that no
+  // later load finds them; the replay appends those that are still in the log. Set `writes_lost`
+  // after a power cut, when such entries may be torn or follow zeros.
   Result<void> load(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
-  // Instead of load(), with what save() gave at a clean stop. Opens no file.
+  // Replaces load(), using the result of save() at a clean stop. Opens no file.
   void restore(const SavedQueue& saved);
-  // Without the id. nullopt: only load() can tell what the files hold.
+  // Leaves the id unset. Returns nullopt if only load() can tell what the files hold.
   std::optional<SavedQueue> save() const;
   bool has_files() const { return !files_.empty(); }
 
   QueueOffset min() const { return min_; }
   QueueOffset max() const { return max_; }  // committed
-  // The leader's view: the offset the next message gets; >= max().
+  // The offset that the leader gives to the next message; at least max().
   QueueOffset next() const { return next_; }
   void take_next() { ++next_; }
   void reset_next() { next_ = max_; }
-  // Of a queue that takes another one's place while messages with that one's offsets are under way.
+  // For a queue that replaces another: skips the offsets of that queue's messages in flight.
   void begin_at(QueueOffset next) { next_ = next; }
-  // Of a queue without entries or files: its messages up to `end` are gone.
+  // For a queue without entries or files: continues at `end`, as if earlier messages were trimmed.
   void continue_at(QueueOffset end) { min_ = max_ = next_ = written_ = tail_start_ = end; }
 
   // Idempotent: an offset below max() is ignored; a gap is filled with blanks.
   void append(QueueOffset offset, const QueueEntry& entry);
 
-  // Entries from `from` on, up to out.size(), all inside [min, max); may return fewer at a file's
-  // end. 0 when `from` is outside.
+  // Reads up to out.size() entries from `from` on, and returns the count. It may stop early at a
+  // file's end. Returns 0 if `from` is outside [min, max).
   Result<std::size_t> read(QueueOffset from, std::span<QueueEntry> out) const;
-  // The same, but kBusy instead of waiting for the disk: then run prefetch() and ask again.
+  // Like read(), but fails with kBusy instead of waiting for the disk. Then prefetch() and retry.
   Result<std::size_t> try_read(QueueOffset from, std::span<QueueEntry> out) const;
-  // Brings entries into the page cache. run() is for any thread; prefetched() follows it.
+  // Loads entries into the page cache. Call run() on any thread, then prefetched() on the shard.
   struct Prefetch {
     std::string path;
     std::int64_t at = 0;
@@ -79,26 +78,26 @@ class ConsumeQueue {
   Prefetch prefetch(QueueOffset from) const;
   void prefetched(const Prefetch& done) const { prefetched_ = {done.from, done.to}; }
   Result<QueueEntry> at(QueueOffset offset) const;
-  // The first and the last entry that lead to a message; nullopt: there is none.
+  // Return the first or last entry that points to a message, or nullopt if there is none.
   Result<std::optional<QueueEntry>> first() const;
   Result<std::optional<QueueEntry>> last() const;
-  // What there is now, for another thread.
+  // Returns a snapshot of the queue for another thread.
   QueueView view() const;
 
   bool dirty() const { return written_ < max_; }
   bool unsynced() const { return directory_unsynced_ || !unsynced_.empty(); }
-  // Writes entries that are only in memory; kDiskFull keeps them.
+  // Writes the entries that are only in memory. After kDiskFull, they stay in memory.
   Result<void> write_back();
-  // Moves the names of files that were written and not yet synced to `files`, and directories with
-  // new names, up to the one of all topics, to `directories`.
+  // Moves the paths of unsynced files to `files`. Adds the directories that have new entries, up to
+  // the root of all topics, to `directories`.
   void take_unsynced(std::vector<std::string>& files, std::vector<std::string>& directories);
   // Frees the memory of entries that are in the files.
   void free_written();
-  // Frees memory and file handles of a queue nobody appends to.
+  // Frees the memory and file handle of an idle queue.
   void relax();
   std::size_t memory_bytes() const { return tail_.capacity(); }
 
-  // Moves min() behind entries whose position lies below `log_begin`; deletes whole files.
+  // Advances min() past the entries that point below `log_begin`, and deletes whole files.
   Result<void> trim(LogPosition log_begin);
   // The two halves of trim(). The second returns how many files it has deleted.
   Result<void> advance_min(LogPosition log_begin);
@@ -109,12 +108,12 @@ class ConsumeQueue {
   // Entries that must be rebuilt from the log. Until then, reading them fails with kCorrupt.
   const OffsetRange& damage() const { return damage_; }
   void report_damage(const OffsetRange& range) const;
-  // After the replay at start-up. Corrupt files load as a shorter queue, which would skip messages
-  // and use offsets again. So a queue with less than it had gets its bounds back, as damage.
+  // Call after the replay at start-up. Corrupt files load as a shorter queue, which would skip
+  // messages and reuse offsets. This restores the saved bounds, and reports the queue as damaged.
   void expect_bounds(const OffsetRange& bounds, bool is_min_current);
-  // Replaces entries, recreates their files if needed, and extends the queue. True: any differed.
+  // Replaces entries, recreating files and extending the queue. Returns true if any entry differed.
   Result<bool> overwrite(QueueOffset first, std::span<const QueueEntry> entries);
-  // The queue's first message in the log has this offset.
+  // Sets min() to the offset of the queue's first message that is still in the log.
   Result<void> correct_min(QueueOffset min);
 
  private:
@@ -148,16 +147,16 @@ class ConsumeQueue {
   mutable std::int64_t open_start_ = -1;  // of the file in open_
   mutable OpenFile open_;
   std::vector<std::int64_t> unsynced_;  // those of files_ that were written since the last sync
-  mutable bool file_failed_ = false;    // one could not be opened, read or removed
+  mutable bool file_failed_ = false;    // a file could not be opened, read or removed
   bool directory_unsynced_ = false;
-  bool directory_inherited_ = false;  // an earlier start may not have synced what it made there
+  bool directory_inherited_ = false;  // an earlier process may not have synced the directory
 
-  // These entries are probably cached, which not every file system can tell.
+  // These entries are probably in the page cache. Not every file system can report that.
   mutable std::pair<QueueOffset, QueueOffset> prefetched_;
 
   const DamageWatch* const watch_;
   mutable OffsetRange damage_;
-  QueueOffset first_gap_{INT64_MAX};  // the lowest offset that append() has left out
+  QueueOffset first_gap_{INT64_MAX};  // the lowest offset that append() has skipped
 
   QueueOffset min_, max_, next_;
   QueueOffset written_;     // entries below are in the files

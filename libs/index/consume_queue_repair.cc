@@ -14,7 +14,7 @@ void ConsumeQueue::report_damage(const OffsetRange& range) const {
   watch_->on_damage();
 }
 
-// Entries have no checksum, but their records follow each other in the log.
+// Entries have no checksum, so check that they point to ascending, disjoint ranges of the log.
 Result<void> ConsumeQueue::check_entries(QueueOffset from,
                                          std::span<const QueueEntry> entries) const {
   if (!is_watched()) return {};
@@ -33,7 +33,7 @@ Result<void> ConsumeQueue::check_entries(QueueOffset from,
 }
 
 void ConsumeQueue::expect_bounds(const OffsetRange& bounds, bool is_min_current) {
-  // After a trim, load() has searched for the first entry. Zeros look like trimmed entries to it.
+  // After a trim, load() has searched for the first entry, and takes zeros for trimmed entries.
   const auto follows_valid_entry = [this] {
     if (files_.empty() || min_.v * kEntryBytes <= files_.front() || min_ > written_) return true;
     const auto before = read_disk(min_ - 1);

@@ -18,7 +18,7 @@ namespace gantry::index {
 namespace {
 
 constexpr Logger kLog("keyindex");
-// Differences inside a buffer have 32 bits.
+// A buffer stores positions as 32-bit deltas.
 constexpr std::int64_t kBufferLogBytesMax = std::int64_t{1} << 31;
 
 Result<void> check(const KeyIndexOptions& o) {
@@ -93,7 +93,7 @@ void KeyIndex::put(std::uint32_t hash, LogPosition position, std::int64_t store_
 }
 
 void KeyIndex::put_slow(std::uint32_t hash, LogPosition position, std::int64_t store_time_ms) {
-  if (stopped_ || position < fed_ || position >= limit_) return;  // covered already, or later again
+  if (stopped_ || position < fed_ || position >= limit_) return;  // already covered, or fed later
   if (active_->size() == 0) {
     if (position - active_->begin() > kBufferLogBytesMax && !seal_active(position)) return;
     active_->set_time(store_time_ms);
@@ -104,15 +104,15 @@ void KeyIndex::put_slow(std::uint32_t hash, LogPosition position, std::int64_t s
   } else if (active_->size() == 0) {
     active_->set_time(store_time_ms);
   }
-  // Fits now: unless the record's keys, which moved along, have filled the new buffer again.
+  // The entry fits, unless this record's earlier keys were moved and have filled the new buffer.
   if (!active_->add(hash, position, store_time_ms)) {
     enlarge_active();
     active_->add(hash, position, store_time_ms);
   }
 }
 
-// Ends the active buffer at `end`, where a record begins: all keys of records below have been put.
-// Keys of that record itself move to the next buffer. False if entries had to be dropped.
+// Seals the active buffer at `end`, a record's start; all earlier records' keys have been put. That
+// record's own keys move to the next buffer. Returns false if entries had to be dropped.
 bool KeyIndex::seal_active(LogPosition end) {
   const LogPosition begin = active_->begin();
   fed_ = std::max(fed_, end);
@@ -171,7 +171,7 @@ void KeyIndex::start_at_gap() {
 void KeyIndex::advance(LogPosition end) {
   if (stopped_ || end <= fed_) return;
   if (end >= limit_) {
-    // The gap is filled: go on behind what was covered already.
+    // The gap is filled, so skip the range that is already covered.
     if (seal_active(limit_)) start_at_gap();
     return;
   }
@@ -188,7 +188,7 @@ LogPosition KeyIndex::durable_up_to() const { return worker_->durable_up_to(); }
 std::optional<LogPosition> KeyIndex::needs_refeed_from() const {
   if (stopped_) return fed_;
   if (!worker_->lost_runs()) return std::nullopt;
-  worker_->set_lost_runs(false);  // before looking, so that what gets lost meanwhile is not missed
+  worker_->set_lost_runs(false);  // reset first, so that a concurrent loss is not missed
   const LogRange gap = worker_->gap_from(log_begin_);
   if (gap.begin >= active_->begin()) return std::nullopt;
   worker_->set_lost_runs(true);

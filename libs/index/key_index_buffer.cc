@@ -8,11 +8,11 @@
 namespace gantry::index {
 namespace {
 
-constexpr std::size_t kRadixMin = 2048;  // below, a comparison sort is as fast
+constexpr std::size_t kRadixMin = 2048;  // for fewer entries, a comparison sort is as fast
 // Three digits cover the 31 bits of a hash.
 constexpr std::array<unsigned, 3> kDigitAt{0, 11, 21};
 constexpr std::uint32_t kDigitMask = (1U << 11) - 1;
-constexpr std::uint32_t kUpperMask = (1U << 10) - 1;  // of the second and third
+constexpr std::uint32_t kUpperMask = (1U << 10) - 1;  // for the second and third digit
 
 }  // namespace
 

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The in-memory part of the key index: two parallel arrays of fixed capacity, filled in log
-// order.
+// The in-memory part of the key index: two parallel arrays of fixed capacity, filled in log order.
 //
-// Threads: the log shard is the only writer. Entries below a size that was handed over (through the
-// worker's mutex) never change, so other threads may read those while the shard appends behind
-// them.
+// The log shard is the only writer. Entries below a size that was published through the worker's
+// mutex never change, so other threads may read those while the shard appends after them.
 #pragma once
 
 #include <cstdint>
@@ -23,11 +21,11 @@ class KeyBuffer {
 
   // Forgets all entries; positions count from `begin`.
   void start(LogPosition begin);
-  // From now on takes entries in [floor, limit) only.
+  // Makes add() accept only positions in [floor, limit).
   void accept(LogPosition floor, LogPosition limit);
   void refuse_all() { room_ = 0; }
 
-  // False if the entry does not fit: out of range, full, or too far from the first one in time.
+  // Returns false if the buffer is full, or the position or time is out of its range.
   bool add(std::uint32_t hash, LogPosition position, std::int64_t store_time_ms) {
     const std::uint64_t delta = bits(position.v) - bits(begin_.v);
     const std::uint64_t time = bits(store_time_ms) - bits(time_base_ms_);
@@ -38,7 +36,7 @@ class KeyBuffer {
     ++size_;
     return true;
   }
-  // Gives the first entry its time; later ones may lie 24 days before or behind.
+  // Sets the first entry's time. Later entries may differ from it by up to 24 days.
   void set_time(std::int64_t store_time_ms);
 
   std::size_t size() const { return size_; }
@@ -46,14 +44,14 @@ class KeyBuffer {
   LogPosition begin() const { return begin_; }
   bool full() const { return size_ == capacity_; }
   KeyEntry at(std::size_t i) const { return with_hash(hashes_[i], i); }
-  // Entry i, whose hash is known.
+  // Returns entry i, for a caller that already knows its hash.
   KeyEntry with_hash(std::uint32_t hash, std::size_t i) const {
     return {hash, begin_ + static_cast<std::int64_t>(details_[i].position), time_at(i)};
   }
   // The number of entries with a position below `end`.
   std::size_t count_below(LogPosition end) const;
-  // Copies entries [from, to) of `other` behind those here. Their positions must be acceptable;
-  // into an empty buffer any times fit.
+  // Appends the entries [from, to) of `other`. Their positions must be in the accepted range. If
+  // this buffer is empty, any times fit.
   void append(const KeyBuffer& other, std::size_t from, std::size_t to);
   void shrink(std::size_t size) { size_ = size; }  // only while no other thread reads
 
@@ -64,7 +62,7 @@ class KeyBuffer {
     std::int64_t oldest_ms = 0;
     std::int64_t newest_ms = 0;
   };
-  Times times(std::size_t size) const;  // size > 0
+  Times times(std::size_t size) const;  // requires size > 0
 
   void prefetch(std::size_t i) const { __builtin_prefetch(&details_[i]); }
   std::span<const std::uint32_t> hashes(std::size_t size) const { return {hashes_.get(), size}; }
@@ -89,19 +87,19 @@ class KeyBuffer {
   std::size_t size_ = 0;
   LogPosition begin_;
   std::int64_t time_base_ms_ = 0;
-  std::uint64_t floor_ = 0;  // positions are taken from begin_ + floor_ on,
-  std::uint64_t room_ = 0;   // below begin_ + floor_ + room_
+  std::uint64_t floor_ = 0;  // accepted positions start at begin_ + floor_
+  std::uint64_t room_ = 0;   // the length of the accepted range
 };
 
-// A buffer that takes no more entries; it stands for all records of `range`.
+// A buffer that accepts no more entries. It covers all records of `range`.
 struct SealedBuffer {
   std::shared_ptr<KeyBuffer> buffer;
   std::size_t size = 0;
   LogRange range;
 };
 
-// The order of `hashes` by (hash, index): elements are hash << 32 | index. Hashes are below 2^31.
-// `order` and `scratch` are working memory that is kept between calls.
+// Fills `order` with the sorted values hash << 32 | index. Hashes must be below 2^31. The caller
+// keeps `order` and `scratch` between calls, to reuse their memory.
 void sort_by_hash(std::span<const std::uint32_t> hashes, std::vector<std::uint64_t>& order,
                   std::vector<std::uint64_t>& scratch);
 

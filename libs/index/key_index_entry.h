@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the parts of the key index exchange: one entry, and one search that collects its hits.
+// Types shared by the parts of the key index: an entry, and a search that collects matches.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,8 @@ struct LogRange {
 
 inline constexpr LogPosition kLogPositionMax{std::numeric_limits<std::int64_t>::max()};
 
-// One search: sources are asked from the newest to the oldest, each offers its entries with the
-// hash in descending position until full().
+// Collects the matches of one search. Sources are searched from newest to oldest. Each offers its
+// entries with the hash in descending position, until full().
 class KeySearch {
  public:
   KeySearch(std::uint32_t hash, std::size_t max, std::int64_t begin_ms, std::int64_t end_ms,
@@ -43,13 +43,13 @@ class KeySearch {
   }
   // Whether records from `begin` on can match at all.
   bool reaches(LogPosition begin) const { return begin < range_.end; }
-  // Whether an entry of this time is older than all that can match.
+  // Whether this time is before the search's time range.
   bool before(std::int64_t store_time_ms) const { return store_time_ms < begin_ms_; }
 
   void offer(LogPosition position, std::int64_t store_time_ms) {
     if (wants(store_time_ms, store_time_ms)) accept(position);
   }
-  // As offer, for an entry whose time matches.
+  // Like offer(), for an entry whose time is known to match.
   void accept(LogPosition position) {
     if (full() || position < range_.begin || position >= range_.end) return;
     // One record may carry the same key twice.

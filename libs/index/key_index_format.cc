@@ -31,7 +31,7 @@ constexpr std::size_t kBlockBytesAt = 72;
 constexpr std::size_t kPositionBytesAt = 76;
 constexpr std::size_t kTimeBytesAt = 78;
 constexpr std::size_t kFenceCrcAt = 80;
-constexpr std::size_t kHeaderCrcAt = 84;  // of everything before
+constexpr std::size_t kHeaderCrcAt = 84;  // covers all preceding bytes
 constexpr std::size_t kHeaderUsed = 88;
 
 template <class T>
@@ -62,7 +62,7 @@ std::unexpected<Error> corrupt(std::string message) {
   return make_error(ErrorCode::kCorrupt, std::move(message));
 }
 
-// What the fields must fulfil among themselves, whatever the checksum says.
+// Checks that the fields are consistent, even if the checksum is correct.
 Result<void> check_header(const RunHeader& h, std::int64_t file_bytes) {
   if (h.range.begin.v < 0 || h.range.end <= h.range.begin) {
     return corrupt(fmt::format("range [{}, {})", h.range.begin.v, h.range.end.v));

@@ -18,10 +18,10 @@
 namespace gantry::index {
 
 inline constexpr std::size_t kRunBlockBytes = 4096;
-inline constexpr std::size_t kRunHeaderBytes = kRunBlockBytes;  // keeps the blocks on pages
+inline constexpr std::size_t kRunHeaderBytes = kRunBlockBytes;  // keeps the blocks page-aligned
 inline constexpr std::size_t kRunBlockHeaderBytes = 8;          // crc32, entry count
 
-// How wide an entry is: the hash, then position and time as differences to the header's.
+// An entry's field widths. It holds the hash, then position and time as deltas from the header.
 struct RunLayout {
   std::size_t position_bytes = 8;
   std::size_t time_bytes = 8;
@@ -37,9 +37,9 @@ struct RunLayout {
 
 struct RunHeader {
   std::uint32_t level = 0;
-  LogRange range;  // the records this run stands for
+  LogRange range;  // the records that this run covers
   std::uint64_t entry_count = 0;
-  std::int64_t oldest_ms = 0;  // store times of the entries; base of the stored differences
+  std::int64_t oldest_ms = 0;  // range of the entries' store times; also the base of their deltas
   std::int64_t newest_ms = 0;
   LogPosition last_position;  // of the entry with the highest position
   std::int64_t last_ms = 0;
@@ -53,7 +53,7 @@ struct RunHeader {
 };
 
 std::string encode_run_header(const RunHeader& header);  // kRunHeaderBytes
-// Every field is checked against the others; the file must be `file_bytes` long. kCorrupt.
+// Fails with kCorrupt if the fields are inconsistent with each other or with `file_bytes`.
 Result<RunHeader> decode_run_header(std::string_view bytes, std::int64_t file_bytes);
 
 // `<20 digits: range.begin>-<level>.run`
@@ -64,10 +64,10 @@ struct RunFileName {
 };
 std::optional<RunFileName> parse_run_file_name(std::string_view name);
 
-// Fills in the block's header; `block` is kRunBlockBytes, `count` entries and then zeros.
+// Fills in the block's header. `block` has kRunBlockBytes, with `count` entries and then zeros.
 void seal_run_block(char* block, std::uint64_t number, std::uint32_t count);
-// The entries of a block that was read, after its checksum (which covers its number) and its count
-// were checked. kCorrupt.
+// A view of a block's entries. decode() checks the entry count and the checksum, which also covers
+// the block's number, and fails with kCorrupt.
 class RunBlock {
  public:
   static Result<RunBlock> decode(std::string_view block, std::uint64_t number,
@@ -98,7 +98,7 @@ inline void store_le64(char* p, std::uint64_t x) { std::memcpy(p, &x, sizeof x);
 
 }  // namespace internal
 
-// Bytes that may be touched behind an entry: fields are read and written eight bytes wide.
+// The bytes after an entry that may be touched, because fields are accessed eight bytes at a time.
 inline constexpr std::size_t kRunEntrySlack = 8;
 
 inline std::uint32_t RunBlock::hash_at(std::size_t i) const {

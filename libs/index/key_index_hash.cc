@@ -73,7 +73,7 @@ Decoded decode_four(const std::uint8_t* p, std::size_t left) {
           4};
 }
 
-// One character as the JDK decodes it, including how many bytes a malformed one swallows.
+// Decodes one character as the JDK does, including how many bytes a malformed one consumes.
 Decoded decode_one(const std::uint8_t* p, std::size_t left) {
   const std::uint8_t b = p[0];
   if (b < 0x80) return {b, 1};
@@ -102,8 +102,8 @@ std::uint32_t hash_utf8(std::uint32_t h, std::string_view text) {
   return h;
 }
 
-// The hash of `text` after the prefix that hashed to `h`, eight characters at a time. Sets `seen`
-// to the OR of all bytes; the result counts only if that is ASCII.
+// Continues the hash `h` with `text`, eight characters at a time. Sets `seen` to the OR of all
+// bytes; the result is valid only if that is ASCII.
 std::uint32_t hash_by_eight(std::uint32_t h, std::string_view text, std::uint64_t& seen) {
   const char* p = text.data();
   std::size_t left = text.size();
@@ -113,7 +113,7 @@ std::uint32_t hash_by_eight(std::uint32_t h, std::string_view text, std::uint64_
     h = h * kPowers[8] + hash_eight(x);
   }
   if (left == 0) return h;
-  // With eight bytes before the end, one load that overlaps what has been read, masked, is enough.
+  // If the text has at least eight bytes, one masked, overlapping load reads the remainder.
   const std::uint64_t x = text.size() >= 8
                               ? load_eight(p + left - 8) & (~std::uint64_t{0} << (8 * (8 - left)))
                               : load_tail(p, left);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The hash under which RocketMQ files a message key: the absolute value of Java's
+// The hash under which RocketMQ indexes a message key: the absolute value of Java's
 // String.hashCode() of `topic#key`, taken over UTF-16 code units. Different keys with the same hash
-// are indistinguishable in an index; clients filter by the key's text.
-// Pure functions, usable from every thread.
+// are indistinguishable in an index; clients filter by the key's text. Pure functions, usable from
+// every thread.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class JavaHash {
   std::uint32_t value_ = 0;
 };
 
-// `topic#key`: UNIQ_KEY and each word of KEYS.
+// Hashes `topic#key`, where `key` is the UNIQ_KEY or a word of KEYS.
 std::uint32_t key_hash(std::string_view topic, std::string_view key);
 
 }  // namespace gantry::index

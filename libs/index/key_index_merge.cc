@@ -25,7 +25,7 @@ class Tournament {
   std::uint64_t winner() const { return winner_; }
   void replace_winner(std::size_t input, std::uint64_t key) {
     for (std::size_t node = (leaves_ + input) / 2; node > 0; node /= 2) {
-      // Which one is less cannot be predicted, so this must not become a branch (min and max do).
+      // The comparison is unpredictable, so avoid a branch. std::min and std::max compile to one.
       const std::uint64_t other = losers_[node];
       const std::uint64_t differ = key ^ other;
       key = other ^ (differ & (0U - static_cast<std::uint64_t>(key < other)));

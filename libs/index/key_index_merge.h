@@ -14,10 +14,10 @@
 namespace gantry::index {
 
 struct MergeJob {
-  std::span<const RunPtr> inputs;                  // neighbours, in the order of their ranges
+  std::span<const RunPtr> inputs;                  // adjacent runs, ordered by range
   std::uint32_t level = 0;                         // of the result
   LogRange keep{LogPosition(0), kLogPositionMax};  // entries outside are left out
-  // Asked every few thousand entries; false abandons the merge.
+  // Called every few thousand entries. Returning false abandons the merge.
   std::function<bool()> go_on;
 };
 
@@ -27,7 +27,7 @@ struct MergeOutcome {
   std::uint64_t bytes_written = 0;
 };
 
-// The result stands for the inputs' ranges up to keep.end. kUnavailable if abandoned.
+// The result covers the inputs' ranges up to keep.end. Fails with kUnavailable if abandoned.
 MergeOutcome merge_runs(io::FileSystem& fs, const std::string& directory, const MergeJob& job);
 
 }  // namespace gantry::index

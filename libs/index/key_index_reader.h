@@ -17,7 +17,7 @@ namespace gantry::index {
 struct SearchTask {
   KeySearch search;
   KeyIndexView view;
-  const ApacheIndex* apache = nullptr;  // asked last, for records below apache_end
+  const ApacheIndex* apache = nullptr;  // searched last, for records below apache_end
   LogPosition apache_end;
   KeyIndexLast last;
   bool complete = true;
@@ -30,7 +30,7 @@ KeyQueryResult run_search(SearchTask task, KeyIndexWorker& worker);
 class KeyIndexReader {
  public:
   KeyIndexReader(KeyIndexWorker& worker, std::size_t tasks_max);
-  // Answers what still waits with nothing found, incomplete.
+  // Completes the waiting queries with an empty, incomplete result.
   ~KeyIndexReader();
   KeyIndexReader(const KeyIndexReader&) = delete;
   KeyIndexReader& operator=(const KeyIndexReader&) = delete;

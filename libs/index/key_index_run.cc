@@ -160,7 +160,7 @@ Result<RunPtr> RunWriter::finish() {
   GANTRY_TRY(fs_.rename(path_ + ".tmp", path_));
   finished_ = true;
   auto run = publish();
-  // Its writer will not know of this file, so it must not be found by a later open either.
+  // The caller will not know of this file, so a later open must not find it either.
   if (!run) ignore_result(fs_.remove(path_), "the first error is the one to report");
   return run;
 }

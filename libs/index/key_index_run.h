@@ -19,8 +19,8 @@ namespace gantry::index {
 // 4 KiB of file) in memory. Stays readable after the file was removed from its directory.
 class RunFile {
  public:
-  // kCorrupt if header or fence are damaged or the file has another size than its header says; the
-  // blocks are checked when they are read. kIo if the file cannot be read.
+  // Fails with kCorrupt if the header, fence or file size is wrong, and with kIo if the file cannot
+  // be read. The blocks are checked only when they are read.
   static Result<std::shared_ptr<const RunFile>> open(io::FileSystem& fs, const std::string& path);
 
   const std::string& path() const { return path_; }
@@ -55,7 +55,7 @@ class RunWriter {
   struct Spec {
     std::uint32_t level = 0;
     LogRange range;
-    // Bounds of the store times of the entries to come.
+    // Bounds of the store times of the entries that will be added.
     std::int64_t oldest_ms = 0;
     std::int64_t newest_ms = 0;
   };
@@ -78,7 +78,7 @@ class RunWriter {
       header_.last_ms = e.store_time_ms;
     }
   }
-  // The first error of a write so far; checking it now and then ends hopeless work early.
+  // The first write error so far. Check it periodically to stop early.
   const Result<void>& status() const { return status_; }
   // Completes the file: fdatasync, rename, directory sync; and opens it.
   Result<RunPtr> finish();
@@ -100,7 +100,7 @@ class RunWriter {
   Result<void> status_;
   RunHeader header_;
   std::vector<std::uint32_t> fence_;
-  std::vector<char> buffer_;  // whole blocks and a slack
+  std::vector<char> buffer_;  // whole blocks, plus kRunEntrySlack
   std::size_t block_at_ = 0;  // in buffer_
   char* at_ = nullptr;        // where the next entry goes
   std::uint64_t in_block_ = 0;
@@ -116,7 +116,7 @@ class RunWriter {
 class RunCursor {
  public:
   explicit RunCursor(RunPtr run);
-  // Makes the next entry current; false at the end or after an error.
+  // Advances to the next entry. Returns false at the end or after an error.
   bool next() {
     if (index_ + 1 < block_.size()) [[likely]] {
       ++index_;

@@ -15,7 +15,7 @@ constexpr Logger kLog("keyindex");
 constexpr std::string_view kDamagedSuffix = ".damaged";
 constexpr std::string_view kTemporarySuffix = ".tmp";
 
-// Opens one run. Nothing if it was damaged and set aside.
+// Opens one run. Returns null if it was corrupt and has been set aside.
 Result<RunPtr> load_run(io::FileSystem& fs, const std::string& directory, const std::string& name,
                         const RunFileName& parsed) {
   const std::string path = directory + "/" + name;
@@ -26,7 +26,7 @@ Result<RunPtr> load_run(io::FileSystem& fs, const std::string& directory, const 
                                  (*run)->range().begin.v, (*run)->header().level));
   }
   if (run) return run;
-  // Only content may be set aside: that a file cannot be opened is the machine's state.
+  // Set a file aside only for bad content. A failure to open it is a problem of the machine.
   GANTRY_TRY(fs.open(path, io::OpenMode::kRead));
   set_run_aside(fs, directory, path, std::nullopt, run.error());
   return RunPtr{};
@@ -65,7 +65,7 @@ bool wider_first(const RunPtr& a, const RunPtr& b) {
   return a->header().level > b->header().level;
 }
 
-// A window over neighbouring runs of at most one level, which grows at its end and is cut at its
+// A sliding window over adjacent runs up to a given level. It grows at its end, and shrinks at its
 // front when it gets too large.
 class Stretch {
  public:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runs of one directory as a list ordered by range: loading, coverage, what to merge next.
+// Manages the runs of one directory, ordered by range: loads them, finds gaps and plans merges.
 #pragma once
 
 #include <cstddef>
@@ -24,28 +24,27 @@ struct LoadedRuns {
   std::uint64_t damaged = 0;
 };
 
-// Reads the directory: removes temporary files, results of merges that were not cleaned up, and
-// runs below `log_begin`; sets damaged runs aside. Fails if the directory cannot be read or
-// changed.
+// Loads the runs in the directory. Removes temporary files, leftover inputs of merges, and runs
+// below `log_begin`; sets corrupt runs aside. Fails if the directory cannot be read or changed.
 Result<LoadedRuns> load_runs(io::FileSystem& fs, const std::string& directory,
                              LogPosition log_begin);
 
-// Renames a damaged run to `*.damaged` and says so in the log.
+// Renames a corrupt run to `*.damaged`, and logs that.
 void set_run_aside(io::FileSystem& fs, const std::string& directory, const std::string& path,
                    const std::optional<LogRange>& range, const Error& why);
 
-// The first stretch at or behind `from` that no range covers: [begin, end), end = kLogPositionMax
-// if nothing is covered behind it. `covered` in any order, without overlaps.
+// Returns the first uncovered range at or after `from`. Its end is kLogPositionMax if nothing later
+// is covered. `covered` may be in any order, but must not overlap.
 LogRange first_gap(std::vector<LogRange> covered, LogPosition from);
 
 struct MergePlan {
-  std::size_t first = 0;  // in the list
+  std::size_t first = 0;  // index into the RunList
   std::size_t count = 0;
   std::uint32_t level = 0;  // of the result
 };
-// The lowest level of which `merge_fanout` runs lie together with no gap and nothing of a higher
-// level between them; the oldest such stretch whose result stays within the limits. Runs of lower
-// levels that lie before or among them (from gaps that were filled later) are taken along.
+// Picks the lowest level that has `merge_fanout` runs with no gap or higher-level run between them,
+// and there the oldest such sequence whose result stays within the limits. Lower-level runs before
+// or among them, from gaps that were filled later, are included.
 std::optional<MergePlan> plan_merge(const RunList& runs, const KeyIndexOptions& options);
 
 }  // namespace gantry::index

@@ -21,7 +21,7 @@ constexpr std::size_t kSpareBuffers = 2;
 
 void enter_thread(int nice) {
   ::pthread_setname_np(::pthread_self(), "keyindex");
-  // Linux gives each thread its own nice value. That it is refused costs nothing but fairness.
+  // Linux gives each thread its own nice value. A failure affects only scheduling, so ignore it.
   ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), nice);
 }
 
@@ -133,7 +133,7 @@ void KeyIndexWorker::trim(LogPosition begin) {
         garbage_.push_back(std::move(path));
       }
     }
-    // There may be space again.
+    // Trimming may have freed disk space, so retry at once.
     write_retry_ = {};
     merge_retry_ = {};
   }
@@ -143,7 +143,7 @@ void KeyIndexWorker::trim(LogPosition begin) {
 Result<void> KeyIndexWorker::wait_written(Millis timeout) {
   Lock lock(mutex_);
   const std::uint64_t attempts_before =
-      write_attempts_;  // one in progress may fail for old reasons
+      write_attempts_;  // an attempt in progress may fail for an outdated reason
   write_retry_ = {};
   work_.notify_one();
   const auto over = [&] { return sealed_.empty() || failed_attempt_ > attempts_before; };
@@ -199,7 +199,7 @@ void KeyIndexWorker::set_aside(const RunPtr& run, const Error& why) {
   const Lock lock(mutex_);
   RunList kept = *runs_;
   if (std::erase(kept, run) == 0) return;  // merged, trimmed or set aside meanwhile
-  // Under the mutex: a run that is written for the same range must not get under this rename.
+  // Rename under the mutex, or the rename could hit a new run for the same range.
   set_run_aside(fs_, directory_, run->path(), run->range(), why);
   ++damaged_;
   change_runs(std::move(kept));
@@ -421,7 +421,7 @@ Result<void> KeyIndexWorker::truncate(LogPosition end) {
   return done;
 }
 
-// Called while the thread pauses, with the mutex held: whoever searches meanwhile has to wait.
+// Called with the worker paused and the mutex held, so concurrent searches wait.
 Result<void> KeyIndexWorker::cut_runs(LogPosition end) {
   const auto inside = [&](const RunPtr& run) { return run->range().end <= end; };
   update_durable();
@@ -433,7 +433,7 @@ Result<void> KeyIndexWorker::cut_runs(LogPosition end) {
     if (!done && first_error) first_error = std::move(done);
   }
   change_runs(std::move(kept));
-  // A deleted run must not come back after a power cut: by then other records may lie there.
+  // A deleted run must not reappear after a power cut, when its range may hold other records.
   GANTRY_TRY(fs_.sync_directory(directory_));
   return first_error;
 }
@@ -444,7 +444,7 @@ Result<void> KeyIndexWorker::cut_run(const RunPtr& run, LogPosition end, RunList
     return {};
   }
   if (run->range().begin >= end) return fs_.remove(run->path());
-  // The shorter run takes the name of the longer one, in one step.
+  // The shorter run atomically replaces the longer one, under the same name.
   MergeOutcome outcome = merge_runs(fs_, directory_,
                                     {.inputs = std::span(&run, 1),
                                      .level = run->header().level,

@@ -23,8 +23,8 @@
 
 namespace gantry::index {
 
-// What a query searches beside the active buffer. Must be given back (release), because buffers
-// are reused only when the mutex has proven that nobody reads them.
+// The data that a query searches, besides the active buffer. Return it with release(): a buffer is
+// reused only after a check under the mutex shows that it has no readers.
 struct KeyIndexView {
   std::vector<SealedBuffer> buffers;
   std::shared_ptr<const RunList> runs;
@@ -35,7 +35,7 @@ class KeyIndexWorker {
   using Millis = std::chrono::milliseconds;
 
   KeyIndexWorker(std::string directory, const KeyIndexOptions& options, LoadedRuns loaded);
-  // Gives up a merge in progress, ends a write in progress, drops what waits.
+  // Abandons a merge in progress, finishes a write in progress, and drops the waiting buffers.
   ~KeyIndexWorker();
   KeyIndexWorker(const KeyIndexWorker&) = delete;
   KeyIndexWorker& operator=(const KeyIndexWorker&) = delete;
@@ -43,9 +43,9 @@ class KeyIndexWorker {
   // Log shard.
   std::shared_ptr<KeyBuffer> take_buffer(std::size_t capacity);
   void give_back(std::shared_ptr<KeyBuffer> buffer);
-  bool enqueue(SealedBuffer sealed);  // false: too many wait; on_room follows when few do
+  bool enqueue(SealedBuffer sealed);  // false if the queue is full; on_room follows later
   bool may_enqueue();
-  bool has_capacity();  // so much that entries may be fed again; if not, on_room follows
+  bool has_capacity();  // whether feeding may resume; if not, on_room follows later
   Result<void> truncate(LogPosition end);
   void trim(LogPosition begin);
   Result<void> wait_written(Millis timeout);
@@ -54,9 +54,9 @@ class KeyIndexWorker {
   // Any thread.
   KeyIndexView view();
   void release(KeyIndexView&& view);
-  // A run that could not be read: removes it from the list and sets the file aside.
+  // Removes an unreadable run from the list, and sets its file aside.
   void set_aside(const RunPtr& run, const Error& why);
-  // The first stretch at or behind `from` that is covered neither here nor by RocketMQ's index.
+  // The first range at or after `from` that is covered neither here nor by RocketMQ's index.
   LogRange gap_from(LogPosition from);
   LogPosition durable_up_to() const { return LogPosition(durable_up_to_.load()); }
   // Whether a run was lost since this was set to false.
@@ -69,7 +69,7 @@ class KeyIndexWorker {
   using Lock = std::unique_lock<std::mutex>;
   using Time = std::chrono::steady_clock::time_point;
 
-  // When a failed kind of work may be tried again.
+  // When to retry a failed write or merge.
   struct Retry {
     Time at{};
     Millis wait{0};
@@ -98,20 +98,20 @@ class KeyIndexWorker {
   io::FileSystem& fs_;
 
   std::mutex mutex_;
-  std::condition_variable work_;     // for the thread
-  std::condition_variable changed_;  // for those who wait for it
+  std::condition_variable work_;     // wakes the worker thread
+  std::condition_variable changed_;  // wakes callers that wait for the worker thread
   // Guarded by mutex_:
   std::deque<SealedBuffer> sealed_;
   std::shared_ptr<const RunList> runs_;
   std::vector<std::shared_ptr<KeyBuffer>> spare_;
   std::vector<std::string> garbage_;  // files to delete
   LogPosition log_begin_;
-  LogPosition apache_end_;  // below, RocketMQ's index answers
+  LogPosition apache_end_;  // RocketMQ's index covers the log below this
   Retry write_retry_;
   Retry merge_retry_;
   std::optional<Error> write_error_;  // of the last attempt
   std::uint64_t write_attempts_ = 0;
-  std::uint64_t failed_attempt_ = 0;  // the latest
+  std::uint64_t failed_attempt_ = 0;  // the number of the latest failed attempt
   bool room_wanted_ = false;
   bool stopping_ = false;
   bool paused_ = false;
@@ -125,7 +125,7 @@ class KeyIndexWorker {
   std::atomic<bool> lost_runs_{false};
   std::atomic<std::uint64_t> cpu_ns_{0};
 
-  // Only the thread: working memory of the sort, kept between buffers.
+  // Scratch memory for sorting, kept between buffers. Worker thread only.
   std::vector<std::uint64_t> order_;
   std::vector<std::uint64_t> scratch_;
   std::thread thread_;

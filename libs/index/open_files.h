@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which files of consume queues are open. Clients create queues, so there may be more of them than
+// Limits the open files of consume queues. Clients create queues, so there may be more of them than
 // a process can have files open. All queues of a store therefore share a bounded number of open
 // files, and the least recently used one is closed to make room. Log shard only.
 #pragma once
@@ -15,17 +15,17 @@ namespace gantry::index {
 
 class OpenFiles;
 
-// One file that its owner keeps open, unless others have needed the place meanwhile.
+// A file that stays open until its owner closes it or OpenFiles evicts it.
 class OpenFile {
  public:
-  // Null: a place of its own, outside of any bound.
+  // If `shared` is null, the file is never evicted and counts toward no limit.
   explicit OpenFile(OpenFiles* shared) : shared_(shared) {}
   ~OpenFile() { close(); }
   OpenFile(const OpenFile&) = delete;
   OpenFile& operator=(const OpenFile&) = delete;
 
   void open(std::unique_ptr<io::File> file);
-  // Null: it is closed. Valid until another file is opened.
+  // Returns null if the file is closed. The result is valid until another file is opened.
   io::File* use();
   void close();
 
@@ -44,7 +44,7 @@ class OpenFiles {
  private:
   friend class OpenFile;
   const std::size_t open_max_;
-  std::list<OpenFile*> by_use_;  // the latest first
+  std::list<OpenFile*> by_use_;  // most recently used first
 };
 
 }  // namespace gantry::index

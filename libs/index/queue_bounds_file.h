@@ -19,7 +19,7 @@ inline constexpr std::int32_t kQueueIdMax = 65535;
 struct SavedQueue {
   std::int32_t id = 0;
   std::int32_t file_count = 0;
-  std::int64_t first_file = 0;  // its first byte; the other files follow without a gap
+  std::int64_t first_file = 0;  // that file's first byte; the others follow without a gap
   QueueOffset min, max;
 };
 
@@ -32,9 +32,9 @@ struct StoreStamp {
 };
 
 std::string encode_queue_bounds(const StoreStamp& stamp, const SavedTopics& topics);
-// Not verified; nullopt: there are too few bytes.
+// Reads the stamp without verifying it. Returns nullopt if there are too few bytes.
 std::optional<StoreStamp> stamp_of_queue_bounds(std::string_view bytes);
-// nullopt: the bytes are damaged, or have another stamp.
+// Returns nullopt if the bytes are corrupt or have another stamp.
 std::optional<SavedTopics> decode_queue_bounds(const StoreStamp& stamp, std::string_view bytes);
 
 }  // namespace gantry::index

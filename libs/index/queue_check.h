@@ -19,11 +19,11 @@ struct QueueCheck {
   std::int32_t queue_id = 0;
   QueueView& view;
 
-  // nullopt: it is outside the queue, or unreadable.
+  // Returns nullopt if the entry is outside the queue, or unreadable.
   std::optional<QueueEntry> entry(QueueOffset offset) const;
-  // The position of the message, if the entry leads to a valid record with this offset.
+  // The position of the message, if the entry points to a valid record with this offset.
   std::optional<LogPosition> verified(QueueOffset offset) const;
-  // As QueueView::find, but confirmed by the messages on both sides; nullopt: the queue is corrupt.
+  // Like QueueView::find(), but verifies both neighbours. Returns nullopt if the queue is corrupt.
   std::optional<QueueOffset> find(LogPosition position) const;
 };
 

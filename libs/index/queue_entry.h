@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One entry of a consume queue: where its message is. File format:
+// One entry of a consume queue, which locates a message in the log. File format:
 // docs/internals/formats/consume-queue.md.
 #pragma once
 
@@ -17,7 +17,8 @@ struct QueueEntry {
   std::int32_t size = 0;
   std::int64_t tags_code = 0;
 
-  // An index without a message: filled in before the first one, or where the log is damaged.
+  // A blank has no message. Blanks fill the offsets before the first message, or of corrupt
+  // records.
   bool blank() const { return size == kBlankSize; }
   static constexpr std::int32_t kBlankSize = 0x7FFFFFFF;
 

@@ -59,7 +59,7 @@ std::string QueueStore::queue_directory(std::string_view topic, std::int32_t que
 
 Result<void> QueueStore::load(LogPosition log_begin, LogPosition log_applied, bool writes_lost) {
   GANTRY_TRY(fs_.create_directories(directory_));
-  // Made now, or by an earlier start that was killed, or in place of one that was removed.
+  // The directory may be unsynced: it is new, was recreated, or was left by a killed process.
   GANTRY_TRY(fs_.sync_directory(io::parent_directory(directory_)));
   if (fs_.exists(trash_directory()).value_or(false)) {
     GANTRY_TRY(fs_.remove_recursively(trash_directory()));
@@ -97,7 +97,7 @@ std::string QueueStore::bounds_path() const {
   return fmt::format("{}/{}", directory_, kBoundsFileName);
 }
 
-// The file is gone for good before any queue changes.
+// Durably deletes the file before any queue can change.
 Result<SavedTopics> QueueStore::take_saved_bounds(const StoreStamp& stamp) {
   const auto bytes = io::read_file(fs_, bounds_path());
   if (!bytes && bytes.error().code == ErrorCode::kNotFound) return SavedTopics();
@@ -109,7 +109,7 @@ Result<SavedTopics> QueueStore::take_saved_bounds(const StoreStamp& stamp) {
   return SavedTopics();
 }
 
-// A topic is left out if one of its queues is in doubt.
+// A topic is left out if the bounds of one of its queues are uncertain.
 Result<void> QueueStore::save_bounds(LogPosition log_begin, LogPosition log_applied) {
   if (queue_count_ < kSavedQueuesMin) return {};
   SavedTopics topics;
@@ -153,7 +153,7 @@ std::optional<StoreStamp> QueueStore::synced_stamp() const {
   return stamp && decode_queue_bounds(*stamp, bytes) ? stamp : std::nullopt;
 }
 
-// The bounds are those of different moments before their stamp. That is enough for check_bounds(),
+// The bounds are read at different times before their stamp. That is enough for check_bounds(),
 // because queues only grow meanwhile.
 bool QueueStore::gather_bounds(WorkBudget& budget) {
   if (!bounds_walk_) {
@@ -171,7 +171,8 @@ bool QueueStore::gather_bounds(WorkBudget& budget) {
          queue.max()});
   };
   if (!bounds_walk_->is_void && !walk(bounds_walk_->walk, budget, add)) return false;
-  // A replay does not repeat the deletion of a topic, so its directory must not come back.
+  // A replay does not repeat the deletion of a topic, so the removal of its directory must be
+  // synced.
   sync_.directories.push_back(directory_);
   sync_.bounds_path = bounds_walk_->is_void ? "" : synced_bounds_path();
   sync_.bounds_stamp = {log_begin_, appended_, file_bytes_};
@@ -337,8 +338,8 @@ void QueueStore::append(std::string_view topic, std::int32_t queue_id, QueueOffs
                         const QueueEntry& entry, LogPosition record_end) {
   if (queue_id < 0 || queue_id > kQueueIdMax) return;
   ConsumeQueue* queue = &get(topic, queue_id);
-  // A power cut during the removal of the queues can leave a queue without its first files. Those
-  // that are left hold nothing, and must not hide the messages that come again in front of them.
+  // A power cut during the removal of a queue can leave only its later files. These hold no
+  // messages, and must not hide replayed messages with lower offsets.
   const bool in_front_of_nothing = queue->min() == queue->max() && offset < queue->max();
   if (offset.v == 0 || in_front_of_nothing) {
     begin_anew(topic, queue_id, *queue, entry);
@@ -349,8 +350,8 @@ void QueueStore::append(std::string_view topic, std::int32_t queue_id, QueueOffs
   const bool is_new = offset >= queue->max();
   queue->append(offset, entry);
   if (!was_dirty && is_new) {
-    dirty_.push_back(queue);  // also if it has written the entry at once: it is not synced
-    if (!queue->dirty()) queue->free_written();  // thousands of blanks in front of the entry
+    dirty_.push_back(queue);  // even if the entry is already written, it needs a sync
+    if (!queue->dirty()) queue->free_written();  // a gap can add thousands of blanks
   }
   appended_ = record_end;
   ++appends_unweighed_;
@@ -364,7 +365,7 @@ void QueueStore::begin_anew(std::string_view topic, std::int32_t queue_id, Consu
     kLog.error("queue {} of {} cannot be read: {}", queue_id, topic, last.error().message);
     return;
   }
-  if (*last && (*last)->position >= entry.position) return;  // it comes again
+  if (*last && (*last)->position >= entry.position) return;  // the record is being replayed
   kLog.info("queue {} of {} restarts at offset {}: {} entries of an earlier topic are removed",
             queue_id, topic, entry.position.v, queue.max() - queue.min());
   if (const auto removed = remove_queue(topics_.find(topic)->second, topic, queue_id); !removed) {
@@ -469,13 +470,13 @@ QueueStore::SyncWork QueueStore::take_sync() {
 Result<void> QueueStore::SyncWork::run(io::FileSystem& fs) const {
   for (const std::string& path : each_once(files)) {
     auto file = fs.open(path, io::OpenMode::kReadWrite);
-    // Retention or the deletion of its topic has taken the file meanwhile.
+    // Retention or the deletion of its topic has removed the file meanwhile.
     if (!file && file.error().code == ErrorCode::kNotFound) continue;
     if (!file) return std::unexpected(file.error());
     GANTRY_TRY((*file)->sync());
   }
   for (const std::string& directory : each_once(directories)) {
-    // A topic deleted meanwhile takes its directory along.
+    // The directory is missing if its topic was deleted meanwhile.
     const auto synced = fs.sync_directory(directory);
     if (!synced && synced.error().code != ErrorCode::kNotFound) return synced;
   }
@@ -526,8 +527,8 @@ bool QueueStore::finish_trim(Trim& trim, WorkBudget& budget) {
   });
 }
 
-// What was under way before the removal has been applied, and so is in the queue: more offsets than
-// that were given to messages behind it, and may not be given again.
+// All messages from before the removal have been applied, and so are in the queue. Any higher
+// offsets were assigned to later messages in flight, and must not be reused.
 Result<void> QueueStore::remove_queue(TopicQueues& topic_queues, std::string_view topic,
                                       std::int32_t queue_id) {
   std::unique_ptr<ConsumeQueue>& queue = topic_queues.by_id[static_cast<std::size_t>(queue_id)];

@@ -26,23 +26,24 @@ namespace gantry::index {
 
 class QueueStore {
  public:
-  // What all queues together keep in memory of entries that are in their files as well.
+  // The memory budget, for all queues together, for entries that are already in their files.
   static constexpr std::size_t kKeptBytesMax = 16U << 20U;
 
-  // Estimates for a WorkBudget: reading or writing a queue's file, which is seldom open.
+  // The estimated WorkBudget cost of reading or writing a queue's file, which is seldom open.
   static constexpr std::chrono::microseconds kFileAccessCost{20};
 
-  // `open_files_max`: 0 takes the queues' share of what the process may have open.
+  // If `open_files_max` is 0, the queues get a share of the process's limit on open files.
   QueueStore(io::FileSystem& fs, std::string directory, std::int64_t file_bytes,
              std::size_t open_files_max = 0);
 
-  // Loads every queue on disk; see ConsumeQueue::load. Uses and removes what save_bounds() wrote.
+  // Loads every queue on disk; see ConsumeQueue::load. Uses and removes the save_bounds() file.
   Result<void> load(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
-  // At a clean stop, after the last sync. Fewer queues than kSavedQueuesMin load quickly anyway.
+  // Call save_bounds() at a clean stop, after the last sync. It skips stores with fewer queues than
+  // this, which load quickly anyway.
   static constexpr std::size_t kSavedQueuesMin = 256;
   Result<void> save_bounds(LogPosition log_begin, LogPosition log_applied);
-  void forget();  // what is in memory
-  // Forgets what is in memory and loads again.
+  void forget();  // drops all queues from memory
+  // Calls forget(), then load().
   Result<void> reload(LogPosition log_begin, LogPosition log_applied, bool writes_lost = true);
   // Deletes everything on disk and in memory, to be rebuilt from the log.
   Result<void> clear();
@@ -51,9 +52,9 @@ class QueueStore {
   const ConsumeQueue* find(std::string_view topic, std::int32_t queue_id) const {
     return const_cast<QueueStore*>(this)->find(topic, queue_id);
   }
-  // Grows whenever a queue is made or destroyed. Until then, the results of find() stay valid.
+  // Grows whenever a queue is created or destroyed. Until then, the results of find() stay valid.
   std::uint64_t version() const { return version_; }
-  ConsumeQueue& get(std::string_view topic, std::int32_t queue_id);  // makes it if needed
+  ConsumeQueue& get(std::string_view topic, std::int32_t queue_id);  // creates it if needed
   // Queue ids of a topic that have a queue, ascending.
   std::vector<std::int32_t> queue_ids(std::string_view topic) const;
   // One more than the highest of these ids.
@@ -65,8 +66,8 @@ class QueueStore {
       const std::function<void(std::string_view, std::int32_t, const ConsumeQueue&)>& fn) const {
     const_cast<QueueStore*>(this)->for_each(std::cref(fn));
   }
-  // The same in slices, by topic name and id. Queues may come and go between the calls, but not in
-  // `fn`. Returns true after the last queue.
+  // An incremental for_each(), by topic name and id. Queues may be created or removed between the
+  // calls, but not in `fn`. Returns true after the last queue.
   struct Walk {
     std::string topic;
     std::size_t next_id = 0;
@@ -81,49 +82,50 @@ class QueueStore {
   bool gather_ends(WorkBudget& budget) const;
   Ends take_ends() const { return std::exchange(ends_, std::nullopt).value_or(EndsWalk{}).ends; }
 
-  // The committed record's entry. Everything that ends at or below `record_end` has been appended.
-  // A later record with offset 0 begins the queue anew: its topic was deleted and made again, and
-  // nobody has told (see remove_before), or its messages were all gone and its count with them.
+  // Appends a committed record's entry; all earlier records must have been appended. A later record
+  // with offset 0 restarts the queue. Either its topic was recreated without a call to
+  // remove_before(), or all its messages were trimmed and its end offset was lost.
   void append(std::string_view topic, std::int32_t queue_id, QueueOffset offset,
               const QueueEntry& entry, LogPosition record_end);
   void advance(LogPosition record_end) { appended_ = std::max(appended_, record_end); }
-  // The offsets that were given to messages under way are free again: these will not come.
+  // Releases the offsets of the messages in flight, which will not be committed.
   void reset_next();
-  // If the queue has no message, its next one gets at least the offset `end`. None may be under
-  // way.
+  // If the queue is empty, its next message gets at least the offset `end`. Requires that no
+  // message is in flight.
   void continue_at(std::string_view topic, std::int32_t queue_id, QueueOffset end);
 
   // Writes new entries to the files. All queues are tried, and the first error is returned.
   Result<void> write_back();
-  // The same in slices, for the `left` queues that have waited longest. Counts `left` down.
+  // An incremental write_back() of the `left` queues that have waited longest. Decrements `left`.
   Result<void> write_back_some(std::size_t& left, WorkBudget& budget);
-  // Follows a write-back. Returns true when it has finished.
+  // Enforces kKeptBytesMax incrementally, after a write-back. Returns true when it has finished.
   bool limit_memory(WorkBudget& budget);
-  std::size_t dirty_count() const { return dirty_.size(); }  // queues that may have such entries
-  // What has to be synced so that everything appended so far is on disk; any thread may do it.
-  // Files are named and opened one at a time (docs/internals/adr/0008-several-syncs.md).
+  // queues that may have unwritten entries
+  std::size_t dirty_count() const { return dirty_.size(); }
+  // The files to sync to make all appended entries durable. Any thread may call run(). Files are
+  // listed by path and opened one at a time (docs/internals/adr/0008-several-syncs.md).
   struct SyncWork {
     LogPosition up_to;
     std::vector<std::string> files;
     std::vector<std::string> directories;
     std::vector<std::string> trash;  // directories of large topics that were removed
-    std::string bounds_path;         // see check_bounds(); empty: they have not changed
+    std::string bounds_path;         // see check_bounds(); empty if the bounds are unchanged
     StoreStamp bounds_stamp;
     SavedTopics bounds;
     Result<void> run(io::FileSystem& fs) const;
   };
-  // Writes back and hands over the work. After work.run() has succeeded: complete_sync().
+  // Writes back and returns the work. Call complete_sync() after work.run() has succeeded.
   Result<SyncWork> begin_sync();
-  // The same in slices. Call each of the first two until it returns true. The work covers what was
-  // appended when prepare_sync() did. After an error, begin again: nothing is forgotten.
+  // An incremental begin_sync(). Call each of the first two until it returns true. The work covers
+  // all appends up to when prepare_sync() returned true. After an error, it is safe to start over.
   bool prepare_sync(WorkBudget& budget);
   Result<bool> gather_sync(WorkBudget& budget);
   SyncWork take_sync();
   void complete_sync(const SyncWork& work) { durable_ = std::max(durable_, work.up_to); }
   LogPosition durable_up_to() const { return durable_; }
   Result<void> trim(LogPosition log_begin);
-  // The same in slices. prepare_trim() comes before the log files are deleted, so that no reader is
-  // led to them, and finish_trim() after. Call each until it returns true.
+  // An incremental trim(). Call prepare_trim() before deleting the log files, so that no entry
+  // points readers to them, and finish_trim() afterwards. Call each until it returns true.
   struct Trim {
     LogPosition log_begin;
     Walk walk{};
@@ -131,19 +133,20 @@ class QueueStore {
   };
   bool prepare_trim(Trim& trim, WorkBudget& budget);
   bool finish_trim(Trim& trim, WorkBudget& budget);
-  // Offsets that have been given to messages under way stay theirs. The files of a topic with many
-  // queues are only moved away, and the next SyncWork deletes them.
+  // Messages in flight keep their offsets. The files of a topic with many queues are only moved
+  // away, and the next SyncWork deletes them.
   Result<void> remove_topic(std::string_view topic);
-  // Removes the topic's queues whose entries are of an earlier topic of that name: the first one's
-  // record ends at or before `begin`.
+  // Removes the queues that belong to an earlier topic of the same name, which are those whose
+  // first record ends at or before `begin`.
   Result<void> remove_before(std::string_view topic, LogPosition begin);
 
-  // From now on, queues check what they read. `on_damage` must not use them.
+  // Makes the queues validate the entries they read. `on_damage` must not use the queues.
   void watch(std::function<void()> on_damage) { watch_.on_damage = std::move(on_damage); }
-  // After the replay at start-up: compares the queues with their bounds at the last sync, and has
-  // each further sync save them. `existed(topic, position)`: the topic is the same as it was there.
+  // Call after the replay at start-up. Compares the queues with their bounds at the last sync, and
+  // makes later syncs save the bounds. `existed` tells whether a topic existed at a log position
+  // and has not been recreated since.
   void check_bounds(const std::function<bool(std::string_view, LogPosition)>& existed);
-  // Of these saved bounds; nullopt: there are none, or they are corrupt.
+  // Returns the stamp of those saved bounds, or nullopt if they are missing or corrupt.
   std::optional<StoreStamp> synced_stamp() const;
   // The queue was changed directly, so the next sync must include it.
   void mark_changed(ConsumeQueue& queue) {
@@ -156,7 +159,7 @@ class QueueStore {
   const std::set<LogPosition>& repeated() const { return repeated_; }
 
   std::size_t queue_count() const { return queue_count_; }
-  // The same with the gaps between the queues of each topic.
+  // Like queue_count(), but includes the unused queue ids below each topic's highest.
   std::size_t place_count() const { return place_count_; }
   std::size_t open_files() const { return open_files_.size(); }
   std::size_t memory_bytes() const;
@@ -185,10 +188,10 @@ class QueueStore {
   const std::int64_t file_bytes_;
   OpenFiles open_files_;
   StringMap<TopicQueues> topics_;
-  std::map<std::string_view, TopicQueues*> by_name_;  // of topics_
+  std::map<std::string_view, TopicQueues*> by_name_;  // a sorted index of topics_
   std::vector<ConsumeQueue*> dirty_;                  // may hold queues that are clean again
   std::vector<ConsumeQueue*> unsynced_;
-  // What prepare_sync() has taken from the two lists, and gather_sync() has not added to sync_ yet.
+  // Queues that prepare_sync() has taken from the two lists, and gather_sync() has yet to process.
   std::vector<ConsumeQueue*> to_write_, to_sync_;
   SyncWork sync_;
   struct BoundsWalk {
@@ -211,10 +214,10 @@ class QueueStore {
   std::optional<Weighing> weighing_;
   bool is_changed_since_trim_began_ = false;
   std::vector<std::string> trash_;  // for the next SyncWork
-  std::uint64_t trashed_ = 0;       // gives them their names
+  std::uint64_t trashed_ = 0;       // a counter for unique names in the trash
   std::uint64_t version_ = 0;
   std::size_t queue_count_ = 0, place_count_ = 0;
-  std::size_t appends_unweighed_ = 0;  // since limit_memory() has last looked at all queues
+  std::size_t appends_unweighed_ = 0;  // since limit_memory() last visited all queues
   LastFound<TopicQueues> last_found_;
   LogPosition log_begin_, appended_, durable_;
   DamageWatch watch_{&appended_};

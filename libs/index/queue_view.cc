@@ -64,7 +64,7 @@ Result<void> QueueView::read_file(QueueOffset from, std::span<char> out) {
                     fmt::format("{} is shorter than {} bytes", file_->path(), content_.file_bytes));
 }
 
-// The entry at `offset`, or behind it where that one is blank; a blank one at the end of the queue.
+// Returns the first non-blank entry from `offset` on, or a blank one if there is none.
 Result<QueueEntry> QueueView::message_from(QueueOffset offset) {
   QueueEntry entry;
   for (; offset < content_.max; ++offset) {
@@ -80,7 +80,7 @@ Result<QueueOffset> QueueView::find(LogPosition position) {
   while (low < high) {
     const QueueOffset middle = low + (high - low) / 2;
     const auto entry = message_from(middle);
-    const bool deleted = !entry && entry.error().code == ErrorCode::kNotFound;  // the oldest
+    const bool deleted = !entry && entry.error().code == ErrorCode::kNotFound;  // trimmed
     if (!entry && !deleted) return std::unexpected(entry.error());
     if (deleted || (!entry->blank() && entry->position < position)) {
       low = middle + 1;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A consume queue as it was when the view was made, for a thread that may wait for the disk. The
-// queue goes on meanwhile: what has not been written yet is in the view, the rest is read from the
-// queue's files, of which the first may be deleted at any time. One thread at a time.
+// A snapshot of a consume queue, for a thread that may wait for the disk. The queue keeps changing
+// meanwhile. The view holds a copy of the unwritten entries, and reads the rest from the queue's
+// files, the oldest of which may be deleted at any time. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ class QueueView {
     std::string directory;
     std::int64_t file_bytes = 0;
     QueueOffset min, max;
-    QueueOffset written;          // entries below are in the files,
-    std::vector<char> in_memory;  // the others here, encoded
+    QueueOffset written;          // entries below this are in the files
+    std::vector<char> in_memory;  // the other entries, encoded
   };
   QueueView() = default;  // of an empty queue
   // `files` must outlive the view.
@@ -33,8 +33,8 @@ class QueueView {
   QueueOffset min() const { return content_.min; }
   QueueOffset max() const { return content_.max; }
 
-  // The entries before `end`, which must lie in (min, max]: as many as `out` holds and one file
-  // has. Returns the part of `out` that they fill. kNotFound: their file has been deleted.
+  // Reads the entries before `end`, which must lie in (min, max], as many as fit in `out` and from
+  // one file. Returns the filled part of `out`. Fails with kNotFound if the file has been deleted.
   Result<std::span<QueueEntry>> read_before(QueueOffset end, std::span<QueueEntry> out);
   // The same for the entries from `from` on, which must lie in [min, max).
   Result<std::span<QueueEntry>> read_from(QueueOffset from, std::span<QueueEntry> out);
@@ -45,7 +45,7 @@ class QueueView {
     read_ = std::vector<char>();
   }
 
-  // The first message at or behind `position` in the log; max() if there is none.
+  // Returns the first message at or after `position` in the log, or max() if there is none.
   Result<QueueOffset> find(LogPosition position);
 
  private:

@@ -13,14 +13,14 @@ namespace {
 constexpr Logger kLog("storage");
 constexpr std::size_t kTagsPerStep = 1024;
 
-// How far a queue has been walked.
+// The progress of the backward scan of one queue.
 struct Walk {
   QueueView* queue = nullptr;
-  QueueOffset next;     // entries from here on have been looked at
-  LogPosition reached;  // what has not lies below
+  QueueOffset next;     // entries from here on have been scanned
+  LogPosition reached;  // all unscanned entries point below this
 };
 
-// Looks at the next older entries and adds the hits to `found`.
+// Scans the next older entries and adds the matches to `found`.
 Result<void> step(Walk& walk, const TagSearch& search, std::vector<LogPosition>& found) {
   std::array<QueueEntry, kTagsPerStep> entries;
   const auto read = GANTRY_TRY(walk.queue->read_before(walk.next, entries));
@@ -61,7 +61,7 @@ std::vector<LogPosition> find_tagged(std::vector<QueueView> queues, const TagSea
       walks.push_back({&queue, *end, search.range.end});
     }
   }
-  // The queue that is behind goes on, so that all of them reach the same age of messages.
+  // Always advance the queue that has the newest unscanned messages, so that all keep pace.
   std::vector<LogPosition> found;
   while (!walks.empty() && !stop) {
     const auto walk = std::ranges::max_element(walks, {}, &Walk::reached);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the messages of a topic that have a tag. No index of tags is kept, as each message would
-// pay for it: the entries of consume queues hold the hash of its tags, and a search walks them from
-// the newest message back (docs/internals/formats/consume-queue.md).
+// Finds the messages of a topic that have a tag. There is no tag index, as every message would pay
+// for it. Instead, consume queue entries hold the hash of their message's tags, and a search scans
+// them from the newest message back (docs/internals/formats/consume-queue.md).
 #pragma once
 
 #include <atomic>
@@ -22,9 +22,9 @@ struct TagSearch {
   LogRange range{LogPosition(0), kLogPositionMax};
 };
 
-// The newest ones, newest first, of all queues of a topic; equal hash, not always equal tag. Waits
-// for the disk; any thread. A queue that cannot be read is named in the log, and its messages are
-// missing. Ends early once `stop` is set.
+// Returns the newest matches in all queues of a topic, newest first; they may include hash
+// collisions. Waits for the disk; any thread. An unreadable queue is logged and skipped. Returns
+// early once `stop` is set.
 std::vector<LogPosition> find_tagged(std::vector<QueueView> queues, const TagSearch& search,
                                      const std::atomic<bool>& stop);
 
