@@ -22,7 +22,7 @@ namespace {
 
 constexpr Logger kLog("storage");
 
-// How far RocketMQ's check service has come; nullopt: it has not run yet.
+// Returns the offset of RocketMQ's transaction check service, or nullopt if it has not run yet.
 std::optional<QueueOffset> checked_up_to(const state::ImportedState& config,
                                          std::string_view topic) {
   for (const state::OffsetEntry& entry : config.offsets) {
@@ -34,7 +34,7 @@ std::optional<QueueOffset> checked_up_to(const state::ImportedState& config,
   return std::nullopt;
 }
 
-// RocketMQ's rule: what lies behind the offset of its check service and has no op record.
+// As in RocketMQ, a half message is open if the check service has not passed it and no op ends it.
 std::vector<state::OpenTransaction> open_transactions(Parts& parts,
                                                       const state::ImportedState& config) {
   std::vector<state::OpenTransaction> open;
@@ -96,8 +96,8 @@ Result<state::ImportedState> read_apache_import(Parts& parts) {
   if (!import.transactions.empty()) {
     kLog.info("taking over {} open transactions", import.transactions.size());
   }
-  // RocketMQ may have messages of system topics that it does not list: made after the import, these
-  // would begin behind them.
+  // RocketMQ may have messages in system topics that it does not list. Import those topics too: if
+  // they were created later, they would exclude these messages.
   for (const protocol::TopicConfig& topic : parts.system_topics.initial_topics()) {
     if (std::ranges::find(import.topics, topic.topic_name, &protocol::TopicConfig::topic_name) ==
         import.topics.end()) {

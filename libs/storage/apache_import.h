@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What Apache RocketMQ knows of a store beside its log, as one value for the replicated state.
+// Reads the metadata of an Apache RocketMQ store, as one value to import into the replicated state.
 #pragma once
 
 #include "base/result.h"
@@ -8,8 +8,8 @@
 
 namespace gantry::storage {
 
-// Topics, groups and offsets from config/*.json, and the transactions that are open in the log.
-// After recover(); waits for the disk.
+// Reads topics, groups and offsets from config/*.json, and the open transactions from the log. Call
+// it after recover(). Waits for the disk.
 Result<state::ImportedState> read_apache_import(Parts& parts);
 
 }  // namespace gantry::storage

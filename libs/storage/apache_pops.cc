@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// RocketMQ writes a checkpoint for each pop, and another message for each acknowledgement. Both
-// wait for their time as timers, and then lie in a topic of their own until it has compared them.
+// RocketMQ writes a checkpoint for each pop, and another message for each acknowledgement. Both are
+// first stored as timers, and then wait in the revive topic until RocketMQ has matched them.
 #include "storage/apache_pops.h"
 
 #include <fmt/core.h>
@@ -26,7 +26,7 @@ constexpr Logger kLog("storage");
 constexpr std::string_view kTopicPrefix = "rmq_sys_REVIVE_LOG_";
 constexpr std::string_view kGroup = "CID_RMQ_SYS_REVIVE_GROUP";
 constexpr std::int32_t kTimerQueue = 0;
-constexpr std::int32_t kMessagesMax = 127;  // RocketMQ keeps their number in a byte
+constexpr std::int32_t kMessagesMax = 127;  // RocketMQ keeps the count in a byte
 
 class OpenPops {
  public:
@@ -104,7 +104,7 @@ class OpenPops {
     }
   }
 
-  std::map<Key, std::map<std::int64_t, std::int64_t>> taken_;  // offsets, and when their time is up
+  std::map<Key, std::map<std::int64_t, std::int64_t>> taken_;  // when each offset becomes visible
   std::map<Key, std::set<std::int64_t>> finished_;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages that consumers of Apache RocketMQ had taken by POP and not acknowledged when their store
-// was closed. Waits for the disk.
+// Finds the messages that were popped but not acknowledged when an Apache RocketMQ store was
+// closed. Waits for the disk.
 #pragma once
 
 #include <vector>
@@ -10,7 +10,7 @@
 
 namespace gantry::storage {
 
-// `config`: what has been read of the store so far.
+// `config` is the part of the import that has been read so far.
 std::vector<state::PopHeld> pops_open_at_apache(Parts& parts, const state::ImportedState& config);
 
 }  // namespace gantry::storage

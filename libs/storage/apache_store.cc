@@ -42,7 +42,7 @@ Result<void> ApacheStore::mark_in_use() {
 }
 
 Result<void> ApacheStore::mark_stopped() {
-  // There is none if the disk was full at the start.
+  // The marker is missing if the disk was full at the start.
   const auto marked = GANTRY_TRY(in_use());
   if (!marked) return {};
   GANTRY_TRY(files_.remove(path("abort")));
@@ -90,7 +90,7 @@ Result<void> ApacheStore::write(const state::StateMachine& state, const replog::
   std::string checkpoint(kCheckpointBytes, '\0');
   store_be<std::int64_t>(checkpoint.data() + kLogTimeAt, log.last_store_time_ms());
   store_be<std::int64_t>(checkpoint.data() + kQueuesTimeAt, log.last_store_time_ms());
-  // RocketMQ's index files are as it left them: nothing of ours is in them.
+  // Keep the index time, because Gantry never adds to RocketMQ's index files.
   store_be<std::int64_t>(checkpoint.data() + kIndexTimeAt, index_time_ms());
   store_be<std::int64_t>(checkpoint.data() + kCommittedAt, log.committed().v);
   return io::write_file_atomically(files_, path("checkpoint"), checkpoint);

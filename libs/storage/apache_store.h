@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What Apache RocketMQ keeps in a store beside the log, so that a store can go from one to the
-// other and back: the mark of a store in use (`abort`), the checkpoint with three store times, and
-// from where its queues have to be rebuilt. Blocks; for start and stop.
+// Maintains the files that Apache RocketMQ keeps next to the log, so that a store can move between
+// RocketMQ and Gantry: the in-use marker (`abort`) and the checkpoint with three store times. Also
+// finds the position from which the queues must be rebuilt. Blocks; for start and stop.
 #pragma once
 
 #include <cstdint>
@@ -18,26 +18,26 @@ class ApacheStore {
  public:
   ApacheStore(io::FileSystem& files, std::string root) : files_(files), root_(std::move(root)) {}
 
-  // The store was not stopped cleanly, or is in use.
+  // Whether the store is in use, or was not stopped cleanly.
   Result<bool> in_use() const { return files_.exists(path("abort")); }
   Result<void> mark_in_use();
   Result<void> mark_stopped();
 
-  // Up to which store time its index files are complete; 0: unknown.
+  // The store time up to which RocketMQ's index files are complete; 0 if unknown.
   std::int64_t index_time_ms() const { return checkpoint_time_ms(kIndexTimeAt); }
-  // RocketMQ's own rule: after a clean stop the last file is read again; after a crash, from the
-  // last file whose first message is older than what its checkpoint says was in the queues.
+  // Follows RocketMQ's rule: after a clean stop, replay the last file. After a crash, start at the
+  // last file whose first message is older than the checkpoint's time for the queues.
   Result<LogPosition> replay_start(const replog::Log& log) const;
-  // Up to where the log is in its queue files. It does not write down where topics begin: only the
-  // files show it. After a clean stop they have everything, after a crash what lies before
-  // `replay_start`; without any, all has to come from the log.
+  // The log position up to which RocketMQ's queue files are complete: everything after a clean
+  // stop, up to `replay_start` after a crash, and nothing if there are no files. These files must
+  // be used, because RocketMQ records nowhere else where a topic begins.
   Result<LogPosition> queues_end(const replog::Log& log, LogPosition replay_start) const;
 
-  // config/*.json and the checkpoint, so that Apache RocketMQ can go on from here.
+  // Writes config/*.json and the checkpoint, so that Apache RocketMQ can start from this store.
   Result<void> write(const state::StateMachine& state, const replog::Log& log);
 
  private:
-  // Where the checkpoint keeps store times in milliseconds.
+  // Byte offsets of the checkpoint's fields. The times are store times in milliseconds.
   static constexpr std::size_t kLogTimeAt = 0;
   static constexpr std::size_t kQueuesTimeAt = 8;
   static constexpr std::size_t kIndexTimeAt = 16;

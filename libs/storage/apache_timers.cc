@@ -25,9 +25,9 @@ constexpr Logger kLog("storage");
 constexpr const char* kCheckpoint = "config/timercheck";
 constexpr std::int64_t kPrecisionMs = 1000;
 constexpr std::string_view kRollTimes = "TIMER_ROLL_TIMES";
-constexpr std::size_t kTimerCheckpointBytes = 4096;  // of the file, a page
+constexpr std::size_t kTimerCheckpointBytes = 4096;  // the file's size: one page
 
-// RocketMQ has delivered the timers up to a time, if it had taken them from their queue.
+// RocketMQ has delivered the timers up to `delivered` whose queue offset is below `taken`.
 struct Progress {
   state::TimerKey delivered{};
   QueueOffset taken{};
@@ -52,11 +52,11 @@ Result<Progress> read_progress(const Parts& parts) {
   return Progress{last_before(checkpoint->next_ms), QueueOffset(checkpoint->queue_offset)};
 }
 
-// Finds the records that have been written again: by RocketMQ, which counts the copies of a timer
-// that waits for long, or by Gantry before the store went back.
+// Finds the timer records that a later copy has replaced. RocketMQ copies a long-running timer and
+// counts the copies. Gantry may have moved a timer before the store was given back to RocketMQ.
 class Copies {
  public:
-  // In the order of the log.
+  // Call in log order.
   void add(const protocol::RecordView& record, const RecordFacts& facts) {
     const auto rolls = leading_number<std::int32_t>(property_of(record, kRollTimes));
     const RecordStep step = step_in(record.prepared_transaction_offset);
@@ -99,10 +99,10 @@ ApacheTimers timers_behind(Parts& parts, const state::TimerKey& delivered,
     const TimerEntry timer{{facts.timer_out_ms, record.position},
                            static_cast<std::int32_t>(record.total_size),
                            !facts.recalled_key.empty()};
-    // Recalls count until all timers of their time have been delivered.
+    // A recall stays pending until all timers of its due time have been delivered.
     if (timer.recall ? timer.key.out_ms < delivered.out_ms : timer.key <= delivered) return;
     if (!timer.recall && timer.key <= apache.delivered && record.queue_offset < apache.taken) {
-      return timers.replaced.push_back(timer.key);  // by the message in its topic
+      return timers.replaced.push_back(timer.key);  // it was already delivered
     }
     if (!timer.recall) copies.add(record, facts);  // a second recall does no harm
     timers.waiting.push_back(timer);

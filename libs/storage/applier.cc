@@ -94,7 +94,7 @@ Result<void> Applier::apply_internal(const protocol::RecordView& record, LogPosi
                                 record.flag, record.position.v));
 }
 
-// False: another record has done this step already, the message does not count.
+// Returns false if another record has already taken this step. The message is then ignored.
 bool Applier::apply_step(const protocol::RecordView& record, const RecordFacts& facts,
                          LogPosition end) {
   using StepResult = state::StateMachine::StepResult;
@@ -110,7 +110,7 @@ bool Applier::apply_step(const protocol::RecordView& record, const RecordFacts& 
     return state.apply_transaction_end(end, ended->half) != StepResult::kDuplicate;
   }
   if (type == protocol::sys_flag::kTransactionCommit) {
-    // Apache RocketMQ's: it may have published a message twice, and readers have counted both.
+    // RocketMQ wrote this. It may have published a message twice; both copies have queue offsets.
     state.apply_transaction_end(end, LogPosition(record.prepared_transaction_offset));
     return true;
   }
@@ -135,8 +135,8 @@ bool Applier::apply_step(const protocol::RecordView& record, const RecordFacts& 
   return true;
 }
 
-// For records that the state knows already: deletions and creations that follow them have happened.
-// Topics are missing while an import is not complete.
+// For replayed records that the state already includes, so that later topic deletions and creations
+// have been applied. A topic may also be missing because an import is incomplete.
 bool Applier::belongs_to_topic(const protocol::RecordView& record, LogPosition end) const {
   const state::StateMachine& state = parts_.state;
   if (state.topics().find(record.topic) == nullptr) return state.import_open();
@@ -144,7 +144,7 @@ bool Applier::belongs_to_topic(const protocol::RecordView& record, LogPosition e
   return !begin || end > *begin;
 }
 
-// Its record leads to the message before, unless it does another step.
+// The record links to the lite topic's previous message, unless it carries another step.
 void Applier::apply_lite(const protocol::RecordView& record, const RecordFacts& facts,
                          LogPosition end) {
   state::LiteMessage message{.topic = record.topic,
@@ -174,7 +174,7 @@ void Applier::apply_light(const protocol::RecordView& record, std::int64_t tags_
   }
 }
 
-// In system topics, when the message is due takes the place of its tags.
+// In the delay and timer topics, the due time takes the place of the tags' hash.
 std::int64_t Applier::tags_code_of(const protocol::RecordView& record,
                                    const RecordFacts& facts) const {
   if (facts.delay_level > 0 && record.topic == state::kScheduleTopic) {
@@ -187,7 +187,7 @@ std::int64_t Applier::tags_code_of(const protocol::RecordView& record,
 }
 
 void Applier::apply_message(const protocol::RecordView& record, LogPosition end) {
-  // Before the step counts: the state may be ahead of the log that is read again.
+  // Check this before apply_step() advances the state. In a replay, the state may be ahead.
   const bool is_new = end > parts_.state.applied();
   const bool belongs = is_new || belongs_to_topic(record, end);
   const RecordFacts facts = RecordFacts::of(record.properties);
@@ -218,10 +218,10 @@ void Applier::on_committed(LogPosition committed) {
 }
 
 void Applier::on_topics_changed(std::span<const std::string> names) {
-  if (end_ <= queued_) return;  // the queue files already know
+  if (end_ <= queued_) return;  // the queue files already reflect the change
   const state::TopicTable& topics = parts_.state.topics();
   for (const std::string& name : names) {
-    // Messages may have come for a topic that was not there: they are not the new one's.
+    // Messages that arrived while the topic did not exist do not belong to the new topic.
     const auto begin = topics.begin(name);
     if (!begin && topics.find(name) != nullptr) continue;
     const auto removed =

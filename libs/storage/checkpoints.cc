@@ -13,7 +13,7 @@ namespace {
 
 constexpr Logger kLog("storage");
 constexpr std::chrono::milliseconds kCheckpointPeriod{5000};
-// Of the shard's time, encoding the state for timed checkpoints takes at most one part in so many.
+// Encoding the state for periodic checkpoints takes at most 1/kEncodingShare of the shard's time.
 constexpr std::int64_t kEncodingShare = 50;
 constexpr std::size_t kSnapshotPieceBytes = 64U << 10;  // handed to the upkeep thread at a time
 
@@ -24,12 +24,11 @@ void warn(const Error& error) {
 
 }  // namespace
 
-// What one checkpoint writes: gathered on the shard, written by the upkeep thread.
+// The data of one checkpoint: gathered on the shard, written by the upkeep thread.
 struct Checkpoints::Work {
   LogPosition position;
-  LogPosition
-      trim;  // that the snapshot knows of, so that a start can tell deleted files from lost ones
-  std::optional<state::SnapshotDraft> snapshot;  // none: the newest one is of this position
+  LogPosition trim;  // known to the snapshot, so that a start can tell deleted files from lost ones
+  std::optional<state::SnapshotDraft> snapshot;  // nullopt if the newest snapshot is current
   index::QueueStore::SyncWork queues, timers, dedup;
   replog::Log::SyncWork log;
   replog::Checkpoint record;
@@ -59,7 +58,7 @@ void Checkpoints::start() {
   });
 }
 
-// From here on, records that are applied change nothing in this checkpoint.
+// Records that are applied after this call do not affect this checkpoint.
 void Checkpoints::fix_position(Draft& draft) {
   Work& work = *draft.work;
   work.position = parts_.log->committed();
@@ -71,13 +70,13 @@ void Checkpoints::fix_position(Draft& draft) {
   draft.encoder.emplace(parts_.state, parts_.state.applied());
 }
 
-// After the consume queues have been written.
+// Call after the consume queues have been written.
 Result<void> Checkpoints::gather_rest(Work& work, bool clean) {
-  // All are written before any says what it wants synced: it says so once.
+  // Finish the writes that can fail first, because each store hands out its sync work only once.
   GANTRY_TRY(parts_.timers.write_back());
   work.dedup = GANTRY_TRY(parts_.dedup.files().begin_sync());
   work.timers = GANTRY_TRY(parts_.timers.begin_sync());
-  if (!clean) work.queues = parts_.queues.take_sync();  // the last one has them already
+  if (!clean) work.queues = parts_.queues.take_sync();  // take_last() has taken them already
   replog::Log& log = *parts_.log;
   work.log = log.begin_sync();
   work.record = log.make_checkpoint(work.queues.up_to, parts_.index.durable_up_to(work.position),
@@ -108,12 +107,12 @@ bool Checkpoints::encode_state(Draft& draft, WorkBudget& budget) {
   return is_complete;
 }
 
-// The log first, so that nothing on disk runs ahead of it after a power cut; then derived files,
-// the snapshot, and the checkpoint that relies on all of them.
+// Syncs the log first, so that no other file is ahead of it after a power cut. Then come the
+// derived files, the snapshot, and the checkpoint that relies on all of them.
 Result<void> Checkpoints::run(Work& work) {
   replog::Log& log = *parts_.log;
   log.run_sync(work.log);
-  // What the disk refused to keep is not refused again: the next sync would succeed without it.
+  // A failed sync cannot be retried: the next one would succeed without the lost pages.
   for (const auto* queues : {&work.queues, &work.timers, &work.dedup}) {
     if (const auto synced = queues->run(parts_.files); !synced) {
       log.die("sync of the consume queues failed", synced.error());
@@ -141,7 +140,7 @@ void Checkpoints::take() {
                    [this, draft] { hand_over(*draft); });
 }
 
-// To the upkeep thread.
+// Passes the checkpoint to the upkeep thread.
 void Checkpoints::hand_over(Draft& draft) {
   if (!draft.status) {
     running_ = false;
@@ -151,7 +150,7 @@ void Checkpoints::hand_over(Draft& draft) {
                  rest = std::move(draft.encoded)] {
     if (work->snapshot) work->snapshot->append(rest);
     auto done = run(*work);
-    // Freeing the names of many queues would take the shard's time.
+    // Free the paths on this thread. With many queues, that would delay the shard.
     const LogPosition up_to = work->queues.up_to;
     work->queues = {};
     work->queues.up_to = up_to;
@@ -169,7 +168,7 @@ void Checkpoints::hand_over(Draft& draft) {
       parts_.timers.relax();
       if (std::min(work->trim, work->position) <= work->record.durable)
         return trim_files(work->trim);
-      // A crash cuts the queues back to the checkpoint, and the log must bring the rest. So the
+      // A crash truncates the queues to the checkpoint, and the log must supply the rest. So the
       // trim needs a checkpoint that covers it, and that needs a flush.
       parts_.log->flush();
       again_ = true;
@@ -191,7 +190,7 @@ void Checkpoints::finish_trim() {
 Result<void> Checkpoints::take_last() {
   timer_.reset();
   gathering_.stop();
-  upkeep_.reset();  // finishes a running one
+  upkeep_.reset();  // waits for a running checkpoint
   Draft draft;
   Work& work = *draft.work;
   work.queues = GANTRY_TRY(parts_.queues.begin_sync());
@@ -219,15 +218,15 @@ void Checkpoints::abandon() {
 
 void Checkpoints::on_trim(LogPosition position) {
   trim_wanted_ = std::max(trim_wanted_, position);
-  // Files go after the next snapshot: no log file is deleted before one at or above the position is
-  // durable.
+  // Log files are deleted only after a snapshot at or above the position is durable, so take a
+  // checkpoint.
   if (!upkeep_) return;
   parts_.loop.post(lifetime_.guard([this] {
     if (upkeep_) take();
   }));
 }
 
-// Ends the checkpoint.
+// Deletes the trimmed log files, and then ends the checkpoint.
 void Checkpoints::trim_files(LogPosition wanted) {
   const replog::Log& log = *parts_.log;
   // Log::trim() keeps the last two files.
@@ -272,8 +271,8 @@ bool Checkpoints::trim_log(LogPosition begin) {
   return true;
 }
 
-// The newest one on the disk: no log file has gone before it was there. Encoding the state takes
-// the shard's time, and so happens only when that one cannot be read.
+// Uses the newest snapshot on disk, which covers all deleted log files. Encoding the state takes
+// the shard's time, so that is done only if this snapshot cannot be read.
 void Checkpoints::provide_snapshot(LogPosition at_least,
                                    replog::ReplicaListener::SnapshotDone done) {
   upkeep_->post([this, owner = lifetime_.watch(), at_least, done = std::move(done)]() mutable {

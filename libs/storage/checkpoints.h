@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes down how far everything is on disk: every few seconds, before log files are deleted, and
-// at a clean stop. The next start reads the log from there. The shard gathers a checkpoint in
-// slices, and the upkeep thread writes it, one checkpoint after the other. Log shard only.
+// Makes the store durable and records its positions: every few seconds, before log files are
+// deleted, and at a clean stop. The next start replays the log from there. The shard gathers a
+// checkpoint incrementally, and the upkeep thread writes it, one at a time. Log shard only.
 #pragma once
 
 #include <cstdint>
@@ -26,13 +26,13 @@ class Checkpoints final : private state::StateMachine::Listener {
   Checkpoints& operator=(const Checkpoints&) = delete;
 
   void start();
-  // Queue entries, snapshot and checkpoint to disk; then deletes log files that a trim allows.
+  // Persists queue entries, snapshot and checkpoint, then deletes the log files that are trimmed.
   void take();
   // Completes the deletion of files, if it has begun. Call it before the log stops.
   void finish_trim();
-  // The last one, which says that the stop was clean. Blocks. Nothing is appended any more.
+  // Takes the final checkpoint, which marks the stop as clean. Blocks. No append may follow.
   Result<void> take_last();
-  // Finishes one that is running. It does not count: its files are about to be replaced.
+  // Waits for a running checkpoint and ignores its result, as its files are about to be replaced.
   void abandon();
 
   // See replog::ReplicaListener.
@@ -56,7 +56,7 @@ class Checkpoints final : private state::StateMachine::Listener {
   const std::string store_directory_ = parts_.config.store_path_root_dir;  // for the upkeep thread
   Lifetime lifetime_;
   std::unique_ptr<runtime::Timer> timer_;
-  std::unique_ptr<runtime::TaskRunner> upkeep_;  // null: not started, or stopped
+  std::unique_ptr<runtime::TaskRunner> upkeep_;  // null unless running
   runtime::Slices gathering_{parts_.loop, parts_.clock}, trimming_{parts_.loop, parts_.clock};
   bool running_ = false, again_ = false;
   std::int64_t next_timed_us_ = 0;

@@ -26,7 +26,7 @@ class DedupIndex {
   DedupWindow& window() { return window_; }
   const DedupWindow& window() const { return window_; }
 
-  // A committed record with the property __GANTRY_DEDUP. Copies of messages are left out.
+  // Adds a committed record that has the property __GANTRY_DEDUP. Ignores the broker's copies.
   void add(const protocol::RecordView& record, std::string_view digest_text);
   // The same for a record of kind InternalRecord::kOriginal.
   Result<void> add_original(const protocol::RecordView& record);
@@ -46,7 +46,7 @@ class DedupIndex {
   DedupWindow window_;
 };
 
-// A client has sent it. The broker's copies, such as delivered timers, keep the digest.
+// Whether a client sent the record. The broker's copies, such as delivered timers, keep the digest.
 bool is_first_copy(const protocol::RecordView& record);
 
 }  // namespace gantry::storage

@@ -6,7 +6,7 @@
 
 namespace gantry::storage {
 
-// After the replay. It checks only with a tierPlace, as for consume queues. Blocks.
+// Call after the replay. Like the check of consume queues, it runs only with a tierPlace. Blocks.
 Result<void> check_dedup_index(Parts& parts);
 
 }  // namespace gantry::storage

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t kDedupTimeMask = (std::uint64_t{1} << DedupEntry::kTimeBits) - 1;
 constexpr std::size_t kDedupSlotsMin = 1024;
-constexpr int kDedupStepsMax = 64;  // bounds the cost of digests that are equal on purpose
+constexpr int kDedupStepsMax = 64;  // bounds the cost of deliberate digest collisions
 constexpr std::size_t kDedupNodesPerSlotMax = 2;
 
 std::uint32_t filter_bits(std::uint64_t code) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The recent messages of topics with deduplication, in log order, with a hash table over them. It
-// only names candidates: the caller compares their records. Plain value.
+// only finds candidates: the caller compares their records. Plain value.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct DedupEntry {
   std::uint64_t code = 0;  // the high bits of the digest, and the low bits of the store time in s
 
   static DedupEntry of(std::uint64_t digest, LogPosition position, std::int64_t store_ms);
-  // Rounded up to a second. Right if it is within 97 days of `near_ms`.
+  // Rounded up to a second. Correct only if the true time is within 97 days of `near_ms`.
   std::int64_t store_ms(std::int64_t near_ms) const;
 };
 
@@ -30,12 +30,12 @@ class DedupWindow {
   // `seed` keeps clients from choosing a slot of the table.
   DedupWindow(std::size_t capacity, std::uint64_t seed) : capacity_(capacity), seed_(seed) {}
 
-  // Ignores an entry that is not behind all others. The oldest one is evicted if the window is
+  // Ignores an entry that does not come after all others. Evicts the oldest one if the window is
   // full.
   void add(const DedupEntry& entry);
   // Starts to load the slot that find() will read.
   void prefetch(std::uint64_t digest) const;
-  // The newest first.
+  // Fills `out` with the candidates' positions, newest first.
   void find(std::uint64_t digest, std::vector<LogPosition>& out) const;
   void drop_oldest() { nodes_.pop_front(); }
   void drop_from(LogPosition position);
@@ -51,8 +51,8 @@ class DedupWindow {
     std::uint32_t back = 0;  // the distance to the previous node of its slot
   };
   struct Slot {
-    // The number of its newest node; numbers wrap. It is not cleared when that node goes, so it may
-    // lead to none, or into the chain of another slot.
+    // The number of the slot's newest node; numbers wrap. It is not cleared when that node is
+    // dropped, so it may refer to no node, or to one of another slot.
     std::uint32_t newest = 0;
     std::uint32_t filter = 0;  // a Bloom filter of the chain, which avoids most cache misses
   };

@@ -19,7 +19,7 @@ class DigestText {
   }
   std::string_view view() const { return {letters_.data(), letters_.size()}; }
 
-  // Any other text gives an arbitrary digest, which names only a candidate.
+  // Malformed text gives an arbitrary digest. That is harmless, as a digest only finds candidates.
   static std::uint64_t parse(std::string_view text) {
     if (text.size() != kLetters) return 0;
     const auto nibbles = [](const char* at) {

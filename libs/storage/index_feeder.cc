@@ -9,8 +9,8 @@ namespace gantry::storage {
 namespace {
 
 constexpr Logger kLog("storage");
-// One piece of a gap per tick, so that the shard stays responsive; the second is for a piece that a
-// single record or a damaged range fills.
+// One piece of a gap is read per tick, so that the shard stays responsive. The large size is used
+// if a single record or a corrupt range fills a normal piece.
 constexpr std::int64_t kPieceBytes = 2 << 20;
 constexpr std::int64_t kLargePieceBytes = 32 << 20;
 
@@ -20,7 +20,7 @@ IndexFeeder::IndexFeeder(io::FileSystem& files, const config::BrokerConfig& conf
                          const ApacheStore& apache)
     : files_(files), config_(config), apache_(apache) {}
 
-// RocketMQ's index files in store/index, null if there are none that can be used.
+// Opens RocketMQ's index files in store/index. Returns null if none is usable.
 std::shared_ptr<index::ApacheIndex> IndexFeeder::open_apache(LogPosition log_begin,
                                                              bool taken_over_now) const {
   index::ApacheIndexOptions options;
@@ -28,7 +28,7 @@ std::shared_ptr<index::ApacheIndex> IndexFeeder::open_apache(LogPosition log_beg
   options.entries_max = static_cast<std::uint32_t>(config_.max_index_num);
   options.files = &files_;
   if (taken_over_now) {
-    // Its mark of an unclean stop: then only files that its checkpoint vouches for count.
+    // After an unclean stop of RocketMQ, trust only the files that its checkpoint covers.
     const auto aborted = apache_.in_use();
     if (!aborted || *aborted) options.trusted_up_to_ms = apache_.index_time_ms();
   }
@@ -38,7 +38,7 @@ std::shared_ptr<index::ApacheIndex> IndexFeeder::open_apache(LogPosition log_beg
               index.error().message);
     return nullptr;
   }
-  // What retention would have removed if the last process had got to it.
+  // Delete the files that the previous process trimmed but did not get to remove.
   for (const std::string& below : (*index)->forget_below(log_begin)) {
     if (const auto removed = files_.remove(below); !removed) {
       kLog.warn("removing an index file of RocketMQ failed: {}", removed.error().message);
@@ -48,8 +48,8 @@ std::shared_ptr<index::ApacheIndex> IndexFeeder::open_apache(LogPosition log_beg
   return std::move(*index);
 }
 
-// Ours begins earlier when RocketMQ's files end earlier (it did not index, it crashed, or it
-// removed them): what they do not hold is indexed from the log, in the background.
+// Gantry's index begins before `from` if RocketMQ's files end earlier, because it did not index,
+// crashed, or removed them. The missing range is indexed from the log, in the background.
 void IndexFeeder::open(const replog::Log& log, LogPosition from, LogPosition replay_from,
                        bool taken_over_now) {
   begins_at_ = from;
@@ -131,7 +131,7 @@ void IndexFeeder::pump(replog::Log& log) {
     }
     if (scan->end > from) return index_->advance(scan->end);
   }
-  index_->advance(options.to);  // damaged throughout
+  index_->advance(options.to);  // the whole piece is corrupt
 }
 
 }  // namespace gantry::storage

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the key index in step with the log. Each record that is applied goes into it at once if
-// there is no gap behind; gaps are filled from the log in the background. Index files of Apache
-// RocketMQ answer for the records before ours. Log shard only.
+// Keeps the key index up to date with the log. An applied record is indexed at once unless a gap
+// precedes it; gaps are filled from the log in the background. Apache RocketMQ's index files cover
+// the records from before the takeover. Log shard only.
 #pragma once
 
 #include <memory>
@@ -21,20 +21,20 @@ class IndexFeeder {
  public:
   IndexFeeder(io::FileSystem& files, const config::BrokerConfig& config, const ApacheStore& apache);
 
-  // `from`: where our own index begins, as the checkpoint says, or where a store that is taken over
-  // is replayed from. Without messageIndexEnable, and if the files cannot be opened, there is none.
+  // `from` is where Gantry's index begins: the checkpoint's value, or the replay start of a
+  // takeover. index() stays null if messageIndexEnable is off or the files cannot be opened.
   void open(const replog::Log& log, LogPosition from, LogPosition replay_from, bool taken_over_now);
   void close();
 
   index::KeyIndex* index() const { return index_.get(); }
-  // RocketMQ's index files answer for records below.
+  // RocketMQ's index files cover the records below this position.
   LogPosition begins_at() const { return begins_at_; }
-  // What is on the disk; `otherwise` without an index.
+  // The index's durable position, or `otherwise` if there is no index.
   LogPosition durable_up_to(LogPosition otherwise) const {
     return index_ ? index_->durable_up_to() : otherwise;
   }
 
-  // Around the application of each record, which begins where the one before has ended.
+  // Call these three for each applied record. `begin` is the end of the previous record.
   void begin_record(LogPosition begin) { due_ = index_ && index_->feed_position() >= begin; }
   void add(const protocol::RecordView& record, const RecordFacts& facts) {
     if (due_) put(record, facts);
@@ -46,8 +46,8 @@ class IndexFeeder {
   // Does those three steps for adjacent plain messages.
   void add(LogPosition begin, std::span<const replog::PlainMessage> messages);
 
-  // Fills a piece of a gap, if there is one: what was not in durable files when the process ended,
-  // what was dropped because the disk did not keep up, and what RocketMQ had not indexed.
+  // Fills a piece of a gap, if there is one. Gaps are entries that were not durable when the
+  // process ended, that were dropped because the disk was slow, or that RocketMQ had not indexed.
   void pump(replog::Log& log);
 
  private:
@@ -59,7 +59,7 @@ class IndexFeeder {
   const ApacheStore& apache_;
   std::unique_ptr<index::KeyIndex> index_;
   LogPosition begins_at_;
-  bool due_ = false;  // the record being applied is the next one that the index wants
+  bool due_ = false;  // the record being applied is the next one to index
 };
 
 }  // namespace gantry::storage

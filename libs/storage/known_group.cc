@@ -6,12 +6,11 @@
 namespace gantry::storage {
 namespace {
 
-// What counts as long as the log holds no membership record.
+// The membership that applies while the log holds no membership record.
 raft::Membership initial_group(const Parts& parts, bool from_apache) {
   const replog::HardState& hard = parts.log->hard_state().state();
   if (!hard.formed.members.empty()) return hard.formed;
-  // The store of a set that is not formed, or that this member is joining: see
-  // remember_being_alone.
+  // The set is not formed yet, or this member is joining it; see remember_being_alone().
   if (!parts.config.raft_initial_members.empty() && !from_apache) return {};
   raft::Membership alone;
   alone.put({hard.member_uuid, "", 1, true});

@@ -8,15 +8,15 @@
 
 namespace gantry::storage {
 
-// From the state snapshot, from a recovery of the group that the snapshot does not know yet, or
-// from how the group began. `from_apache`: see Recovered.
+// Returns the membership from the state snapshot, from a recovery that the snapshot does not
+// include yet, or from the group's formation. For `from_apache`, see Recovered.
 raft::MembershipLog::Entry known_group(const Parts& parts, bool from_apache);
 
-// This member is the only voter of its set.
+// Whether this member is the only voter of its set.
 bool alone(const Parts& parts, bool from_apache);
 
-// A broker set of one stays what it is, whatever raftInitialMembers says at a later start: its log
-// is the history of nobody else. `now`: the membership after recovery.
+// Records that this is a broker set of one, so that later starts ignore raftInitialMembers: no
+// other member shares its log. `now` is the membership after recovery.
 Result<void> remember_being_alone(const Parts& parts, const raft::Membership& now);
 
 }  // namespace gantry::storage

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How far a member raises the feature level by itself. An upgrade can be undone for as long as the
-// level stays at that of the previous release (docs/operations/upgrade.md).
+// Limits how far a member raises the feature level automatically. An upgrade can be undone as long
+// as the level stays at that of the previous release (docs/operations/upgrade.md).
 #pragma once
 
 #include <cstdint>
@@ -20,11 +20,11 @@ constexpr std::int32_t limit_of_setting(std::int32_t max_level) {
   return max_level > 0 ? max_level : kNoLevelLimit;
 }
 
-// The limit that a file with such a setting gives a set at `level`. Without a valid file, a set
-// keeps its level, and a new one begins at that of the previous release.
+// Parses the limit from a file's `text`, for a set at `level`. Without a valid file, a set keeps
+// its level, and a new one begins at that of the previous release.
 std::int32_t limit_of_file(std::optional<std::string_view> text, std::int32_t level);
 
-// The lower one of the limits of maxFeatureLevel and of the file. Reads the file, if one is named.
+// Returns the lower of maxFeatureLevel and the file's limit. Reads the file, if one is configured.
 std::int32_t level_limit(io::FileSystem& files, const config::BrokerConfig& config,
                          std::int32_t level);
 

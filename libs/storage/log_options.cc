@@ -24,7 +24,7 @@ replog::LogOptions log_options(const config::BrokerConfig& config) {
                            : replog::FlushMode::kAsync;
   options.flush_interval = std::chrono::milliseconds(config.flush_interval_commit_log_ms);
   options.tail_cache_bytes = tail_cache_bytes(config, runtime::process_limits().memory_bytes);
-  // A record is the message and its names, properties and fixed parts.
+  // Besides the body, a record has the topic, the properties and the fixed fields.
   options.record_bytes_max = config.max_message_size + (64 << 10);
   options.recreates_files = !config.tier_place.empty();  // uploads verify every file
   if (!config.tier_place.empty() || !config.site_peer.empty())

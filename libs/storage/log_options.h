@@ -10,7 +10,7 @@
 
 namespace gantry::storage {
 
-// tailCacheBytes, or what its 0 stands for in a process that may use `memory_bytes`.
+// Returns tailCacheBytes or, if that is 0, the default for a process that may use `memory_bytes`.
 std::size_t tail_cache_bytes(const config::BrokerConfig& config, std::int64_t memory_bytes);
 
 replog::LogOptions log_options(const config::BrokerConfig& config);

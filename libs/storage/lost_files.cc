@@ -12,7 +12,7 @@
 namespace gantry::storage {
 namespace {
 
-// Where the log should begin. In doubt, where it does.
+// Returns where the log should begin, or where it does begin if that is uncertain.
 LogPosition expected_begin(const Parts& parts) {
   const replog::Log& log = *parts.log;
   const LogPosition trim = parts.state.trim_position();
@@ -60,7 +60,7 @@ Result<void> recreate_oldest_files(Parts& parts, LogPosition queues_end, bool wr
   if (lost >= log.begin()) return {};
 
   LogPosition needed = state.tier().is_enabled() ? state.tier().offloaded_end() : lost;
-  // Segments have no pending records, so those need a repair or consent to their loss.
+  // Segments omit pending records, so those need a repair or consent to their loss.
   if (lost < needed) {
     GANTRY_TRY(parts.queues.load(lost, queues_end, writes_lost));
     needed = std::min(needed, PendingBegin().find(parts.queues, state, queues_end));

@@ -96,12 +96,13 @@ void Member::on_following() {
 }
 
 void Member::on_raft_changed() {
-  // A step that was refused during a hand-over must precede the messages that follow its failure.
+  // If a leadership transfer has blocked a clock step and then failed, the step must precede new
+  // messages.
   store_time_.follow_wall_clock();
   for (RoleObserver* observer : parts_.role_observers) observer->on_raft_changed();
 }
 
-// Only for a member that is alone, so that nobody else has to understand its commands.
+// Only for a set of one, where no other member has to understand the new level's commands.
 void Member::raise_feature_level() {
   const std::int32_t level =
       std::min(parts_.state.supported_level(),
@@ -160,8 +161,8 @@ void Member::create_system_topics() {
   if (!groups.empty()) proposals_.put_groups(std::move(groups), report, For::kBroker);
 }
 
-// A group that was formed, or has begun again, has no membership in its log yet, and later members
-// look for it there.
+// A newly formed or recovered group has no membership record in its log yet. Members that join
+// later need one.
 void Member::write_down_membership() {
   const raft::Membership& in_log = parts_.state.membership().membership;
   const raft::Membership& group = replica_.core().membership();
@@ -175,7 +176,7 @@ void Member::write_down_membership() {
   }));
 }
 
-// Derived files go, the state is that of the snapshot; its records follow with the log.
+// Deletes the derived files and loads the snapshot as the state. The log's records arrive later.
 Result<void> Member::install_snapshot(LogPosition begin, const io::Spool& snapshot) {
   replog::Log& log = *parts_.log;
   checkpoints_.abandon();

@@ -30,7 +30,7 @@ class Member final : private replog::ReplicaListener {
   Member& operator=(const Member&) = delete;
 
   Result<void> start(const replog::RecoveredLog& recovered);
-  // Writes and syncs the log. Nothing is appended after it.
+  // Writes and syncs the log. No append may follow.
   Result<void> stop();
 
   replog::Replica& replica() { return replica_; }

@@ -29,7 +29,7 @@ class CommitObserver {
 class RoleObserver {
  public:
   virtual ~RoleObserver() = default;
-  // This member leads its broker set and may decide: everything before its term is applied.
+  // This member leads its broker set and has applied all earlier terms. It may accept writes.
   virtual void on_leading(Term /*term*/) {}
   // This member no longer leads. Its uncommitted records may be truncated.
   virtual void on_following() {}

@@ -12,7 +12,7 @@ namespace gantry::storage {
 namespace {
 
 struct Sign {
-  std::string_view pattern;  // of a path in the store, as for a shell
+  std::string_view pattern;  // a shell glob for a path in the store
   std::string_view part;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Apache RocketMQ can keep parts of a store in forms that Gantry does not read. Such a store would
-// look empty or incomplete, and writing to it would close the way back.
+// Detects parts of an Apache RocketMQ store in formats that Gantry does not read. Such a store
+// would look empty or incomplete, and writing to it would prevent a return to RocketMQ.
 #pragma once
 
 #include <string>
@@ -12,17 +12,17 @@
 
 namespace gantry::storage {
 
-// A DLedger store is converted into a directory that has this file until it is complete.
+// The target directory of a DLedger conversion has this file until the conversion is complete.
 inline constexpr std::string_view kConversionMarker = "conversion-in-progress";
 
 struct ForeignPart {
-  std::string path;       // that shows it
-  std::string_view part;  // "topics in RocksDB (storeType)"
+  std::string path;       // the file or directory that was found
+  std::string_view part;  // for example, "topics in RocksDB (storeType)"
   bool is_dledger = false;
 };
 Result<std::vector<ForeignPart>> find_other_engines(io::FileSystem& files, const std::string& root);
 
-// kUnsupported names the first such part below `root`. It changes nothing.
+// Fails with kUnsupported, naming the first such part below `root`. Changes nothing.
 Result<void> refuse_other_engines(io::FileSystem& files, const std::string& root);
 
 }  // namespace gantry::storage

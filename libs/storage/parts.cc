@@ -6,7 +6,7 @@ namespace {
 
 std::vector<std::int64_t> configured_delays(const config::BrokerConfig& c) {
   auto levels = config::parse_delay_levels(c.message_delay_level);
-  return levels ? *levels : std::vector<std::int64_t>{1000};  // load has refused a bad value
+  return levels ? *levels : std::vector<std::int64_t>{1000};  // already validated at load
 }
 
 state::SystemTopicOptions system_topic_options(const config::BrokerConfig& c,

@@ -19,7 +19,7 @@ LogPosition PendingBegin::of_timers(const index::QueueStore& queues,
   for (const index::QueueEntry& entry : entries) {
     if (!entry.blank()) {
       if (entry.size <= 0 || entry.position < timers_begin_ || entry.position >= end)
-        break;  // damaged
+        break;  // corrupt entry
       timers_begin_ = entry.position;
       const auto timer = timer_entry(entry);
       const bool may_wait =

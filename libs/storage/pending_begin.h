@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds a position before which the committed state has no pending timer, delayed message or open
-// transaction. In doubt it is too low. Log shard only.
+// transaction. The result may be too low, but never too high. Log shard only.
 #pragma once
 
 #include "index/queue_store.h"
@@ -10,8 +10,8 @@ namespace gantry::storage {
 
 class PendingBegin {
  public:
-  // Each call reads a limited number of index entries, and continues the last one. The queues
-  // have the records before `end`.
+  // Each call reads a limited number of index entries, continuing where the previous call stopped.
+  // The queues must contain the records before `end`.
   LogPosition find(const index::QueueStore& queues, const state::StateMachine& state,
                    LogPosition end);
 

@@ -15,7 +15,7 @@ constexpr Logger kLog("storage");
 constexpr std::size_t kEndsPerCommand = 200;
 constexpr WorkBudget::Cost kEndLookupCost{200};
 
-// In doubt it is: an end that nobody needs does no harm.
+// An unreadable queue counts as empty, because recording an unneeded end is harmless.
 bool is_empty_from(index::ConsumeQueue& queue, LogPosition log_begin) {
   const auto last = queue.last();
   return !last || last->value_or(index::QueueEntry{}).position < log_begin;

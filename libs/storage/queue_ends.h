@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the offsets of a queue going after retention has deleted all its messages. A member that
-// builds its queues from the log would otherwise count from 0 again, and consumers, whose offsets
-// are higher, would skip the new messages. Log shard only.
+// Preserves a queue's end offset after retention has deleted all its messages. A member that builds
+// its queues from the log would otherwise count from 0 again, and consumers, whose offsets are
+// higher, would skip the new messages. Log shard only.
 #pragma once
 
 #include <deque>
@@ -22,10 +22,10 @@ class QueueEnds final : private state::StateMachine::Listener {
   QueueEnds(const QueueEnds&) = delete;
   QueueEnds& operator=(const QueueEnds&) = delete;
 
-  // Gives empty queues the ends that the state knows. Before a new leader appends a message.
+  // Sets the ends of empty queues from the state. Call it before a new leader appends a message.
   void restore();
-  // Proposes the ends of the queues that have no message from `log_begin` on. Only the leader does
-  // anything. `done` gets an error if one of the proposals so far is not in the log.
+  // Proposes the ends of the queues that have no message from `log_begin` on. Has no effect on a
+  // follower. `done` gets an error if any of the proposals so far did not reach the log.
   void note(LogPosition log_begin, state::Proposals::Done done);
   // The same for the part of the log that is already trimmed, in a later loop iteration.
   void note_soon();

@@ -50,8 +50,8 @@ struct QueueRepair::Target {
   index::QueueView view;
   index::OffsetRange damage;
   std::optional<LogPosition> topic_begin;
-  LogPosition from{};  // where its records are read from
-  // The entries of this step start at `first`. nullopt: the log has shown no message yet.
+  LogPosition from{};  // the log position at which its scan starts
+  // The entries of this step start at `first`. Nullopt until the scan has found a message.
   std::optional<QueueOffset> first{};
   std::vector<index::QueueEntry> entries{};
   bool is_first_min = false, has_changed = false;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a message goes that waits in a system topic, because it is delayed or its transaction is
-// open. Its properties say so. Pure functions.
+// The destination of a message that waits in a system topic, because it is delayed or its
+// transaction is open. The destination is stored in its properties. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ struct RealTarget {
   std::int32_t queue_id = 0;
 };
 
-// Nullopt: the properties name no target. The topic is a view into them.
+// Returns nullopt if the properties name no target. The topic is a view into them.
 std::optional<RealTarget> real_target(std::string_view properties);
 // The same, but also nullopt for the recall of a timer, which is never delivered.
 std::optional<RealTarget> timer_target(std::string_view properties);

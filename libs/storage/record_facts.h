@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What queues and index need to know about a record's properties, gathered in one pass.
+// The properties of a record that the queues and indexes need, parsed in one pass.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,10 @@ struct RecordFacts {
   std::string_view uniq_key;
   std::int32_t delay_level = 0;
   std::int64_t timer_out_ms = 0;       // TIMER_OUT_MS
-  std::int64_t postponed_from_ms = 0;  // the TIMER_OUT_MS that it had before
-  std::string_view recalled_key;  // TIMER_DEL_UNIQKEY: of the timer that is not to be delivered
-  std::string_view lite;          // its lite topic
-  std::int64_t lite_offset = -1;  // in the queue of that; -1: it is in none
+  std::int64_t postponed_from_ms = 0;  // its TIMER_OUT_MS before it was postponed
+  std::string_view recalled_key;       // TIMER_DEL_UNIQKEY: the key of the recalled timer
+  std::string_view lite;               // its lite topic
+  std::int64_t lite_offset = -1;       // its offset in that lite topic; -1 if it has none
   bool has_light_queues = false;
   std::string_view digest;  // for deduplication
 

@@ -6,14 +6,14 @@
 namespace gantry::storage {
 namespace {
 
-// A transaction's step: the highest bit below the sign, then the position.
+// A TransactionStep is bit 62 and the position.
 constexpr std::int64_t kTransactionMark = std::int64_t{1} << 62;
-// A timer's: the bit below that; with the next one, when the timer is written again.
+// A TimerStep is bit 61 and the position. A TimerMove also sets bit 60.
 constexpr std::int64_t kTimerMark = std::int64_t{1} << 61;
 constexpr std::int64_t kMovedMark = std::int64_t{1} << 60;
-// A link's: the same bit without the timer's.
+// A LiteLink is bit 60 alone and the position.
 constexpr std::int64_t kLinkMark = kMovedMark;
-// A delay's: the level above the offset, which counts from 1.
+// A DelayStep has the level in the high bits, and the offset plus 1 in the low bits.
 constexpr int kOffsetBits = 48;
 constexpr std::int64_t kOffsetMask = (std::int64_t{1} << kOffsetBits) - 1;
 constexpr std::size_t kFieldBeforeBody = 12;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a record does beside bringing its message: it delivers a delayed message or a
-// timer, writes a timer again, or ends a transaction. Applying the record takes the step, so
-// message and progress are never apart. Or it leads to the message before it in a lite topic. The
-// step stands in the record's preparedTransactionOffset, which clients cannot set
+// A step is a state change that a message's record carries: it delivers a delayed message or a
+// timer, moves a timer, or ends a transaction. Applying the record takes the step, so both happen
+// atomically. A step can also be a link to the previous message of a lite topic. It is stored in
+// the record's preparedTransactionOffset, which clients cannot set
 // (docs/internals/adr/0002-delay-step-in-record-field.md, 0010-transactions.md, 0017-timers.md,
 // 0020-lite-topics.md). Pure functions.
 #pragma once
@@ -28,30 +28,30 @@ struct TransactionStep {
   bool operator==(const TransactionStep&) const = default;
 };
 struct TimerStep {
-  // Of the delivered message's record in rmq_sys_wheel_timer. A postponed timer is delivered to
-  // that topic again.
+  // The position of the delivered timer's record in rmq_sys_wheel_timer. A postponed timer is
+  // delivered to that topic again.
   LogPosition timer;
   bool operator==(const TimerStep&) const = default;
 };
 struct TimerMove {
-  LogPosition from;  // of the record in rmq_sys_wheel_timer that this one takes the place of
+  LogPosition from;  // the record in rmq_sys_wheel_timer that this one replaces
   bool operator==(const TimerMove&) const = default;
 };
 struct LiteLink {
-  LogPosition previous;  // of the record of the message before it
+  LogPosition previous;  // the record of the lite topic's previous message
   bool operator==(const LiteLink&) const = default;
 };
 using RecordStep =
     std::variant<std::monostate, DelayStep, TransactionStep, TimerStep, TimerMove, LiteLink>;
 
 std::int64_t to_field(const RecordStep& step);
-// None in what Apache RocketMQ stores there: 0, or the position of a half message.
+// Returns no step for the values that Apache RocketMQ stores: 0, or a half message's position.
 RecordStep step_in(std::int64_t field);
 
-// In the record that `out` ends with: as RocketMQ stores that field, clients see 0 in it, or the
-// half message's position in a committed message of a transaction.
+// Rewrites the field in the last record of `out` to the value that RocketMQ would store: the half
+// message's position in a committed transactional message, and otherwise 0.
 void hide_step(std::string& out, const protocol::RecordView& last);
-// Appends a record as clients get it.
+// Appends a record in the form that clients receive.
 inline void append_served(std::string& out, const protocol::RecordView& record) {
   out.append(record.bytes);
   if (record.prepared_transaction_offset != 0) hide_step(out, record);

@@ -20,11 +20,11 @@ namespace {
 constexpr Logger kLog("storage");
 constexpr std::size_t kTermStartBytesMax = 4096;
 
-// What is known before the log is read.
+// The results of inspecting the store before the log is read.
 struct Found {
-  LogPosition replay_from;    // the log has to be read again from here
+  LogPosition replay_from;    // the log must be replayed from here
   LogPosition queues_end;     // the queue files have every record that ends at or below it
-  bool queues_whole = false;  // ... which is the log's end: RocketMQ was stopped cleanly
+  bool queues_whole = false;  // queues_end is the log's end: RocketMQ was stopped cleanly
   LogPosition index_from;     // older records are in RocketMQ's index files
   bool taken_over_now = false;
   bool from_apache = false;  // see Recovered
@@ -46,7 +46,7 @@ Result<void> load_snapshot(Parts& parts) {
   return {};
 }
 
-// --- what is on disk ----------------------------------------------------------------------------
+// --- inspecting the store -----------------------------------------------------------------------
 
 bool has_record_at(const replog::Log& log, LogPosition position) {
   std::string head(8, '\0');
@@ -74,10 +74,10 @@ Result<Found> look_with_checkpoint(const Parts& parts, const replog::Checkpoint&
   found.queues_end = checkpoint.queues_applied;
   found.replay_from = std::min(found.queues_end, parts.state.applied());
   found.index_from = checkpoint.index_from;
-  // A continuation that was taken over, but no checkpoint has been written since.
+  // Set if RocketMQ continued the log, and no snapshot records that takeover yet.
   found.apache_from = checkpoint.apache_from;
   found.from_apache = found.apache_from.v >= 0;
-  // Nothing of ours follows a clean stop: what does was written by Apache RocketMQ.
+  // Any record after the checkpoint of a clean stop was written by Apache RocketMQ.
   if (!checkpoint.clean || !has_record_at(*parts.log, checkpoint.durable)) return found;
   if (!alone(parts, found.from_apache)) {
     return make_error(
@@ -93,9 +93,9 @@ Result<Found> look_with_checkpoint(const Parts& parts, const replog::Checkpoint&
   return found;
 }
 
-// Whether the log is that of a Gantry broker all the same. It begins with the start of a term; if
-// retention has deleted that, a snapshot of the state is there. A log without a record is ours when
-// the store has been started before: a member that was about to join.
+// Whether Gantry wrote the log, although there is no checkpoint. Such a log begins with a
+// term-start record or, if retention has deleted that, has a state snapshot. An empty log is
+// Gantry's if the store has been started before, by a member that was about to join.
 bool log_is_ours(const Parts& parts) {
   if (parts.state.applied().v > 0 && !parts.state.import_open()) return true;
   const replog::Log& log = *parts.log;
@@ -132,8 +132,8 @@ Result<Found> look(const Parts& parts) {
   auto found =
       checkpoint ? look_with_checkpoint(parts, *checkpoint) : look_without_checkpoint(parts);
   if (!found || !found->taken_over_now) return found;
-  // A store of ours whose checkpoint is gone, as the repair of damaged queues asks for, has all of
-  // its queues made anew.
+  // Rebuild all queues of a Gantry store that has no checkpoint. Deleting the checkpoint is the way
+  // to repair corrupt queues.
   const bool repaired = !checkpoint && !found->from_apache;
   const auto left =
       GANTRY_TRY(repaired ? log.begin() : parts.apache.queues_end(log, found->queues_end));
@@ -161,8 +161,8 @@ void note(const Result<void>& removed, const std::string& topic) {
   kLog.warn("removing the queues of deleted topic {} failed: {}", topic, removed.error().message);
 }
 
-// The state is newer than the queue files, or a power cut has undone the removal of some: what they
-// have of topics that were deleted since is not replaced by replaying the log.
+// Removes queues of earlier topics with the same name, which a replay would not replace. They
+// remain if the state is newer than the queue files, or if a power cut has undone their removal.
 void remove_outdated_queues(Parts& parts) {
   for (const std::string& topic : parts.queues.topics()) {
     const auto begin = parts.state.topics().begin(topic);
@@ -170,7 +170,7 @@ void remove_outdated_queues(Parts& parts) {
   }
 }
 
-// A topic deleted after the queue files were last synced.
+// Removes the queues of topics that were deleted after the queue files were last synced.
 void remove_unknown_queues(Parts& parts) {
   for (const std::string& topic : parts.queues.topics()) {
     if (parts.state.topics().find(topic) == nullptr) note(parts.queues.remove_topic(topic), topic);
@@ -181,8 +181,8 @@ void remove_unknown_queues(Parts& parts) {
 Result<void> load_derived(Parts& parts, Found& found) {
   const replog::Log& log = *parts.log;
   const auto& checkpoint = log.last_checkpoint();
-  // Also if the log is whole: the queues are synced less often, and a volume can lose its page
-  // cache.
+  // This holds even if the log is intact: the queues are synced less often, and a volume can lose
+  // its page cache.
   const bool writes_lost = !(checkpoint && checkpoint->clean) && !found.queues_whole;
   // The installation of a snapshot empties the log first.
   if (!found.taken_over_now && !found.from_apache && has_record_at(log, log.begin()))
@@ -221,12 +221,12 @@ Result<replog::RecoveredLog> replay(Parts& parts, const Found& found, Applier& a
                             std::min(found.queues_end, parts.state.applied()));
 }
 
-// A disk that did not keep what it had synced, or a hand that removed files: the log ends before
-// what snapshot and queues know. They follow it, or new records at those positions would be taken
-// for old ones.
+// The log can end before the snapshot and the queues, if the disk lost synced data or someone
+// removed files. This rewinds them to the log's end, or new records at those positions would be
+// mistaken for old ones.
 Result<void> follow_log_end(Parts& parts, const Found& found, LogPosition end) {
   state::StateMachine& state = parts.state;
-  // A member with others gets the records again: the state waits for them, as after an install.
+  // A member with peers receives the records again, so its state can stay ahead of the log.
   if (end < state.applied() && alone(parts, found.from_apache)) {
     kLog.warn(
         "the log ends at {}, before the state snapshot of {}: the state is kept, {} bytes of "
@@ -243,7 +243,7 @@ Result<void> follow_log_end(Parts& parts, const Found& found, LogPosition end) {
   return {};
 }
 
-// A take-over that got as far as its term has its import in the log too: nothing is left to do.
+// Whether the import from RocketMQ is already complete in the log, so that it need not be repeated.
 bool imported(const state::StateMachine& state, LogPosition apache_from) {
   if (state.topics().size() == 0 || state.import_open()) return false;
   if (apache_from.v < 0) return !state.epochs().all().empty();
@@ -251,7 +251,7 @@ bool imported(const state::StateMachine& state, LogPosition apache_from) {
   if (!known || known->start != apache_from || (known->flags & state::kEpochApache) == 0) {
     return false;
   }
-  // Not as sure as it seems: topics were there before, and what was open there is not any more.
+  // Topics and the epoch alone prove nothing: they may predate this takeover's import.
   return state.feature_level() < state::kTransactionsLevel || state.last_import() > apache_from;
 }
 
@@ -270,7 +270,7 @@ Result<Recovered> recover(Parts& parts, Applier& applier) {
     recovered.from_apache = false;
     recovered.apache_from = LogPosition(-1);
   }
-  // Only now are the queues final. Every start repeats it until a checkpoint has synced the index.
+  // The queues are final only here. Every start repeats this until a checkpoint syncs the index.
   if (found.from_apache) GANTRY_TRY(index_apache_timers(parts, !recovered.from_apache));
   if (index::KeyIndex* index = parts.index.index()) {
     GANTRY_TRY(index->truncate(recovered.log.committed));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings the parts of a store into step when it is opened. What is on disk may have been left by a
-// killed process, by a machine without power, or by Apache RocketMQ. Blocks.
+// Makes the parts of a store consistent when it is opened. The files may have been left by a killed
+// process, by a power cut, or by Apache RocketMQ. Blocks.
 #pragma once
 
 #include "base/result.h"
@@ -15,12 +15,12 @@ struct Recovered {
   replog::RecoveredLog log;
   // Apache RocketMQ has used this store, and the log does not have its configuration yet.
   bool from_apache = false;
-  // It has continued a log of ours from here on; -1: it has not.
+  // The position from which RocketMQ has continued a Gantry log; -1 if it has not.
   LogPosition apache_from{-1};
 };
 
-// The log is open, and nothing else is. Queues, key index and state hold all committed records when
-// this returns.
+// Requires that only the log is open. On return, the queues, the key index and the state hold all
+// committed records.
 Result<Recovered> recover(Parts& parts, Applier& applier);
 
 }  // namespace gantry::storage

@@ -22,7 +22,7 @@ Result<void> check_standby_access(const Parts& parts) {
                     "authenticationEnabled, authorizationEnabled and anonymousAllowed");
 }
 
-// The primary has all that is deleted here, because a surplus is saved before an installation.
+// The primary has all data deleted here: records that it lacks were saved before the installation.
 Result<void> empty_standby(Parts& parts) {
   io::FileSystem& files = parts.files;
   GANTRY_TRY(parts.queues.clear());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Computes the hash with which members compare their states, in slices. Log shard only.
+// Incrementally computes the hash with which members compare their states. Log shard only.
 #pragma once
 
 #include "runtime/slices.h"

@@ -14,7 +14,7 @@ namespace {
 constexpr Logger kLog("storage");
 constexpr std::int64_t kFileBytes = 50'000 * index::ConsumeQueue::kEntryBytes;
 constexpr std::size_t kOpenFilesMax = 32;
-constexpr std::int32_t kQueue = 0;  // the only one of a slot
+constexpr std::int32_t kQueue = 0;  // each slot has only this queue
 
 std::int64_t slot_of(std::int64_t out_ms) { return out_ms - out_ms % TimerIndex::kSlotMs; }
 
@@ -23,7 +23,7 @@ std::int64_t slot_of(std::int64_t out_ms) { return out_ms - out_ms % TimerIndex:
 std::int64_t timer_code(std::int64_t out_ms, bool recall) { return recall ? -out_ms : out_ms; }
 
 std::optional<TimerEntry> timer_entry(const index::QueueEntry& entry) {
-  // Hashes have 32 bits, and 32 bits of milliseconds are over since 1970.
+  // A tag hash fits in 32 bits, while any real time in milliseconds is larger.
   const std::int64_t out_ms = std::abs(entry.tags_code);
   if (entry.blank() || out_ms <= std::int64_t{1} << 32) return std::nullopt;
   return TimerEntry{{out_ms, entry.position}, entry.size, entry.tags_code < 0};

@@ -49,7 +49,7 @@ Result<void> for_each_queued_timer(StoreView& storage,
   return {};
 }
 
-// 0 if it cannot be read.
+// Returns 0 if the index cannot be read.
 std::int64_t count_indexed_timers(StoreWriter& storage) {
   TimerIndex& index = storage.timers();
   std::array<TimerEntry, 256> entries;
@@ -90,7 +90,7 @@ Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
   const bool was_rebuilt = files.exists(rebuild_mark(config)).value_or(false);
   if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt)) return {};
   std::int64_t queued = 0;
-  // A corrupt queue is repaired in the background, and is no measure for the index.
+  // A corrupt queue is repaired in the background, and cannot be used to check the index.
   if (!for_each_queued_timer(storage, [&](const TimerEntry&) { ++queued; })) return {};
   if (count_indexed_timers(storage) < queued) return rebuild_timer_index(storage, files, config);
   return was_rebuilt ? files.remove(rebuild_mark(config)) : Result<void>();

@@ -11,8 +11,8 @@ namespace gantry::storage {
 // After an error, the index is unchanged.
 Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config);
-// At start-up, because a corrupt file can load as a shorter index. It checks with a tierPlace, and
-// after a rebuild, which may have been interrupted.
+// Call at start-up, because a corrupt file can load as a shorter index. It checks only with a
+// tierPlace, or after a rebuild, which may have been interrupted.
 Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config);
 

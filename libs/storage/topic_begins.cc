@@ -11,10 +11,10 @@ namespace gantry::storage {
 namespace {
 
 constexpr Logger kLog("storage");
-// Each costs a read of a file, and the shard waits.
+// Each topic costs a file read, which blocks the shard.
 constexpr std::size_t kTopicsPerIteration = 200;
 
-// The lowest position in the topic's queues; behind everything if they have no entries.
+// Returns the lowest position in the topic's queues, or INT64_MAX if they have no entries.
 Result<LogPosition> first_entry(index::QueueStore& queues, std::string_view topic) {
   LogPosition lowest(INT64_MAX);
   for (const std::int32_t id : queues.queue_ids(topic)) {
@@ -39,12 +39,12 @@ TopicBegins::~TopicBegins() {
   parts_.state.remove_listener(this);
 }
 
-// While records are applied, none can be appended.
+// Deferred, because nothing can be appended while records are being applied.
 void TopicBegins::find(std::string from) {
   parts_.loop.post(lifetime_.guard([this, from = std::move(from)] { propose(from); }));
 }
 
-// A topic begins at the first entry of its queues, or here if they have none.
+// A topic begins at the first entry of its queues, or at the commit position if they have none.
 void TopicBegins::propose(const std::string& from) {
   const state::StateMachine& state = parts_.state;
   if (!proposals_.leading() || state.feature_level() < state::kTopicBeginsLevel) return;
@@ -60,7 +60,7 @@ void TopicBegins::propose(const std::string& from) {
       kLog.error("the start position of topic {} is not known: {}", name, first.error().message);
       continue;
     }
-    // Records count by their end, and the log's first one may be the topic's.
+    // Records are compared by their end, so a begin of 1 still includes the log's first record.
     const LogPosition here = parts_.log->committed();
     found.push_back({name, std::max(std::min(*first, here), LogPosition(1))});
   }

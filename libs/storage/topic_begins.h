@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets topics know where in the log they begin, so that a topic that is deleted and made again has
-// nothing of the one before, also when its queues are rebuilt. Those from before kTopicBeginsLevel,
-// and those of Apache RocketMQ, do not know it; the leader's queues tell. Log shard only.
+// Records each topic's first log position, so that a recreated topic excludes its predecessor's
+// messages, even when its queues are rebuilt. Topics from before kTopicBeginsLevel or from Apache
+// RocketMQ lack this position, so the leader finds it in its queues. Log shard only.
 #pragma once
 
 #include <string>

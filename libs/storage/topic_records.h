@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads what a store of Apache RocketMQ has in its system topics, while it is taken over.
+// Reads the system topics of an Apache RocketMQ store during its takeover.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What records say about transactions (docs/internals/adr/0010-transactions.md). Pure functions.
+// Reads and builds the records of transactions (docs/internals/adr/0010-transactions.md). Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +17,21 @@ namespace gantry::storage {
 inline constexpr std::int32_t kTransactionQueue = 0;            // of the half and the op topic
 inline constexpr std::string_view kRemoveTransactionTag = "d";  // of an op record
 
-// The transaction that a half message opens; nullopt: the record is none. A half message that names
-// no target is none either: nothing could become of it.
+// Returns the transaction that a half message opens, or nullopt for any other record. Also returns
+// nullopt for a half message without a target, which could never be delivered.
 std::optional<state::OpenTransaction> opened_by(const protocol::RecordView& record);
 
-// The queue offsets that an op record of Apache RocketMQ names; empty: the record is none.
+// Returns the queue offsets in an op record of Apache RocketMQ. Empty for any other record.
 std::vector<QueueOffset> ended_by(const protocol::RecordView& record);
 
 // The body of an op record.
 std::string op_body(const std::vector<QueueOffset>& halves);
 
-// CHECK_IMMUNITY_TIME_IN_SECONDS of a half message in milliseconds; -1: none, or no number.
+// A half message's CHECK_IMMUNITY_TIME_IN_SECONDS, in milliseconds; -1 if missing or not a number.
 std::int64_t immunity_ms(std::string_view properties);
 
-// The half message's properties without checksum, with TRANSACTION_CHECK_TIMES; as they are if that
-// would make them too long.
+// Returns the half message's properties without the checksum, and with TRANSACTION_CHECK_TIMES set
+// unless that would make them too long.
 std::string properties_with_checks(const protocol::RecordView& half, std::int32_t checks);
 
 }  // namespace gantry::storage

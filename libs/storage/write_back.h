@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes new entries of consume queues to their files. Clients decide how many queues have some, so
-// this is done a few queues at a time, and others are served in between. Log shard only.
+// Writes new entries of consume queues to their files. Clients control how many queues have new
+// entries, so it writes a few queues at a time and lets other work run in between. Log shard only.
 #pragma once
 
 #include "runtime/slices.h"
@@ -12,7 +12,7 @@ class WriteBack {
  public:
   explicit WriteBack(Parts& parts) : parts_(parts), slices_(parts.loop, parts.clock) {}
 
-  // Writes what there is now, unless a round is under way.
+  // Starts writing the current unwritten entries, unless a round is already running.
   void begin_round();
   void stop() { slices_.stop(); }
 
