@@ -366,8 +366,9 @@ void QueueStore::begin_anew(std::string_view topic, std::int32_t queue_id, Consu
     return;
   }
   if (*last && (*last)->position >= entry.position) return;  // the record is being replayed
-  kLog.info("queue {} of {} restarts at offset {}: {} entries of an earlier topic are removed",
-            queue_id, topic, entry.position.v, queue.max() - queue.min());
+  kLog.info(
+      "queue {} of {} restarts at log position {}: {} entries of an earlier topic are removed",
+      queue_id, topic, entry.position.v, queue.max() - queue.min());
   if (const auto removed = remove_queue(topics_.find(topic)->second, topic, queue_id); !removed) {
     kLog.warn("removing queue {} of {} failed: {}", queue_id, topic, removed.error().message);
   }

@@ -117,7 +117,7 @@ Result<void> Storage::stop() {
   write_back_.stop();
   index_timer_.reset();
   queue_repair_.stop();
-  // What was only opened is left as it was found: a clean mark would be a lie.
+  // A store that was opened but never started gets no clean mark, and stays as it was found.
   if (!started_) return {};
   checkpoints_.finish_trim();
   GANTRY_TRY(member_->stop());
