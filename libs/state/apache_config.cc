@@ -138,8 +138,10 @@ Result<ApacheConfig> read_apache_config(io::FileSystem& fs, const std::string& c
   GANTRY_TRY(read_offsets(fs, config_directory, out));
   GANTRY_TRY(read_with_backup(fs, in(config_directory, kDelayFile), parse_delay_offset_json, out));
   const std::string modes = in(config_directory, kRequestModeFile);
-  const auto set = GANTRY_TRY(fs.exists(modes));
-  if (set) GANTRY_TRY(read_with_backup(fs, modes, parse_message_request_mode_json, out));
+  const bool has_file = GANTRY_TRY(fs.exists(modes));
+  const bool has_backup = GANTRY_TRY(fs.exists(modes + std::string(kBackupSuffix)));
+  if (has_file || has_backup)
+    GANTRY_TRY(read_with_backup(fs, modes, parse_message_request_mode_json, out));
   return out;
 }
 

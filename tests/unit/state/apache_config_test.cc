@@ -172,6 +172,15 @@ TEST_F(ApacheConfigTest, ADamagedFileWithoutAUsableBackupIsAnError) {
   EXPECT_THAT(config.error().message, HasSubstr("consumerOffset.json.bak"));
 }
 
+TEST_F(ApacheConfigTest, RequestModesAreReadFromALoneBackup) {
+  spit(
+      root_ / "messageRequestMode.json.bak",
+      R"({"messageRequestModeMap":{"T":{"G":{"consumerGroup":"G","mode":"POP","popShareQueueNum":0,"topic":"T"}}}})");
+  const auto config = read_apache_config(io::posix_file_system(), root_.string());
+  ASSERT_TRUE(config) << config.error().message;
+  EXPECT_EQ(config->state.request_modes.size(), 1U);
+}
+
 TEST_F(ApacheConfigTest, MissingAndEmptyFilesAreEmptyTablesWithANote) {
   spit(root_ / "delayOffset.json", "");
   spit(root_ / "topics.json.bak", slurp(kFixtures / "topics.json"));
