@@ -69,8 +69,9 @@ void add_group_pop_command(Command groups, Context& context) {
       .required()
       .type_name("TOPIC");
   command
-      .add_option("--share", options->share,
-                  "Also pop from the queues of this many other consumers; 0: from all queues")
+      .add_option(
+          "--share", options->share,
+          "Also pop from the queues of this many other consumers; 0 (the default): from all queues")
       .not_negative();
   command.add_flag("--off", options->off, "Return to pull mode, with one consumer per queue");
 }

@@ -80,7 +80,7 @@ inline constexpr MetricSpec kBrokerPermission{
     .help = "Permission of the broker: 2 write, 4 read, 6 both"};
 inline constexpr MetricSpec kTopicNumber{.name = "rocketmq_topic_number", .help = "Topics"};
 inline constexpr MetricSpec kConsumerGroupNumber{.name = "rocketmq_consumer_group_number",
-                                                 .help = "Subscription groups"};
+                                                 .help = "Consumer groups"};
 
 // --- Transactions: topic ---
 inline constexpr MetricSpec kHalfMessages{.name = "rocketmq_half_messages",
@@ -93,12 +93,12 @@ inline constexpr MetricSpec kRollbackMessagesTotal{.name = "rocketmq_rollback_me
 inline constexpr MetricSpec kFinishMessageLatency{
     .name = "rocketmq_finish_message_latency_milliseconds",
     .type = kHistogram,
-    .help = "Time from a half message to its outcome",
+    .help = "Time from a half message to its outcome; in seconds, as in RocketMQ",
     .buckets = kFinishLatencyBuckets};
 
 // --- Store: storage_type="local", storage_medium="disk" ---
 inline constexpr MetricSpec kStorageSize{.name = "rocketmq_storage_size_bytes",
-                                         .help = "Bytes of all files of the store"};
+                                         .help = "Size of the committed log in bytes"};
 inline constexpr MetricSpec kStorageFlushBehind{.name = "rocketmq_storage_flush_behind_bytes",
                                                 .help = "Bytes written and not yet synced"};
 inline constexpr MetricSpec kStorageDispatchBehind{

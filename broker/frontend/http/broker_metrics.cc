@@ -150,7 +150,9 @@ void collect_own(const ScrapeStep& step) {
           "1 under memory pressure: the process is near its memory "
           "limit, so memory budgets are reduced"};
   static constexpr MetricSpec kQueues{.name = "gantry_consume_queues", .help = "Consume queues"};
-  static constexpr MetricSpec kTimers{.name = "gantry_timers", .help = "Pending timer messages"};
+  static constexpr MetricSpec kTimers{
+      .name = "gantry_timers",
+      .help = "Pending timers, and those delivered or recalled in the last ten minutes"};
   static constexpr MetricSpec kDropped{.name = "gantry_dropped_messages_total",
                                        .type = MetricType::kCounter,
                                        .help =

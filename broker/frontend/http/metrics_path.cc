@@ -16,7 +16,7 @@ constexpr Logger kLog("metrics");
 constexpr std::string_view kSeriesMaxKey = "metricsOtelCardinalityLimit";
 constexpr metrics::MetricSpec kLeftOut{
     .name = "gantry_metrics_left_out",
-    .help = "Groups and topics whose series are partly or entirely omitted from this page"};
+    .help = "Groups and topics whose series are partly or entirely omitted from a scrape"};
 
 }  // namespace
 

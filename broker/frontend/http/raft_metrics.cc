@@ -115,9 +115,10 @@ void collect_peers(const RaftPeers& peers, const LeaderForwarder& forwarder, Sin
   static constexpr MetricSpec kReconnects{.name = "gantry_peer_reconnects_total",
                                           .type = MetricType::kCounter,
                                           .help = "Reconnections to members"};
-  static constexpr MetricSpec kRefused{.name = "gantry_peer_refused_total",
-                                       .type = MetricType::kCounter,
-                                       .help = "Peers that do not belong to this broker set"};
+  static constexpr MetricSpec kRefused{
+      .name = "gantry_peer_refused_total",
+      .type = MetricType::kCounter,
+      .help = "Rejected peers that do not belong to this broker set"};
   static constexpr MetricSpec kStale{
       .name = "gantry_stale_route_requests_total",
       .type = MetricType::kCounter,
