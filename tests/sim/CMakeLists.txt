@@ -31,7 +31,7 @@ add_test(NAME dedup_sim_more COMMAND raft_sim --generation 102 --seeds 30)
 set_tests_properties(raft_sim_fresh pod_churn_sim_more tier_sim_more dedup_sim_more
                      PROPERTIES LABELS "fresh;product" TIMEOUT ${raft_timeout} COST 800)
 
-# The sanitizers do not follow its fibers.
-if(NOT GANTRY_SANITIZE)
+# ThreadSanitizer is not told about its fibers, and it has only one thread.
+if(NOT GANTRY_SANITIZE MATCHES thread)
   add_subdirectory(features)
 endif()

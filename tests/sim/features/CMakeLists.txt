@@ -14,6 +14,8 @@ foreach(symbol _ZNSt6chrono3_V212steady_clock3nowEv _ZNSt6chrono3_V212system_clo
                _ZN6gantry7runtime14process_limitsEv _ZN6gantry6memory12this_processEv)
   target_link_options(feature_sim PRIVATE LINKER:--wrap=${symbol})
 endforeach()
+# Another fiber changes the conditions of loops, and the simulated sockets leave some members of the real headers unused.
+target_compile_options(feature_sim PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-for-loop-analysis -Wno-unused-private-field>)
 
 add_test(NAME feature_sim COMMAND feature_sim --seeds 20 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 gantry_count_test(feature_sim sim product)

@@ -5,6 +5,10 @@
 
 #include <cassert>
 
+#if defined(GANTRY_SANITIZED)
+#include <sanitizer/common_interface_defs.h>
+#endif
+
 namespace gantry::featuresim {
 
 namespace {
@@ -21,18 +25,47 @@ struct Fiber {
 ucontext_t scheduler;
 Fiber* running = nullptr;
 
+// Tells AddressSanitizer that the thread moves to another stack.
+struct Stack {
+  const void* bottom = nullptr;
+  std::size_t bytes = 0;
+};
+Stack scheduler_stack;
+#if defined(GANTRY_SANITIZED)
+void begin_switch(void** own_frames, Stack to) {
+  __sanitizer_start_switch_fiber(own_frames, to.bottom, to.bytes);
+}
+Stack end_switch(void* own_frames) {
+  Stack from;
+  __sanitizer_finish_switch_fiber(own_frames, &from.bottom, &from.bytes);
+  return from;
+}
+#else
+void begin_switch(void** /*own_frames*/, Stack /*to*/) {}
+Stack end_switch(void* /*own_frames*/) { return {}; }
+#endif
+
+void switch_context(ucontext_t& from, const ucontext_t& to, Stack stack) {
+  void* frames = nullptr;
+  begin_switch(&frames, stack);
+  swapcontext(&from, &to);
+  end_switch(frames);
+}
+
 void resume_soon(Fiber* fiber) {
   world().at(0, [fiber] {
     running = fiber;
-    swapcontext(&scheduler, &fiber->context);
+    switch_context(scheduler, fiber->context, {fiber->stack.get(), Fiber::kStackBytes});
     running = nullptr;
     if (!fiber->body) fiber->stack.reset();
   });
 }
 
 void run_body() {
+  scheduler_stack = end_switch(nullptr);
   running->body();
   running->body = nullptr;
+  begin_switch(nullptr, scheduler_stack);  // without a place for its frames, they are freed
 }
 
 }  // namespace
@@ -54,7 +87,7 @@ void suspend(const std::function<void(Wake)>& start) {
     ++fiber->wakes;
     resume_soon(fiber);
   });
-  swapcontext(&running->context, &scheduler);
+  switch_context(running->context, scheduler, scheduler_stack);
 }
 
 void sleep_ms(std::int64_t ms) {
