@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why a server is not ready: a message for people and a reason code for programs. The reasons are
 // part of the response to /readyz?format=json: the sidecar turns them into Kubernetes Events, and
-// docs/operations/kubernetes.md lists them.
+// docs/reference/chart.md lists them.
 #pragma once
 
 #include <string>

@@ -10,18 +10,18 @@ constexpr auto kRows = std::to_array<Entry>({
     {Cause::kSpecRefused, "The resource's spec cannot be applied",
      "The spec would remove something, such as queues, or a broker, the chart or Kubernetes "
      "rejects one of its values.",
-     "Correct the spec as the message says.", "operations/operator.md#conditions"},
+     "Correct the spec as the message says.", "reference/resources.md#conditions"},
     {Cause::kNameTaken, "Another resource uses the name",
      "Two resources describe the same topic, group or user, or a KEDA object with this name has "
      "another owner.",
      "Delete or rename the resource that reports the error, and keep the owner: deleting the owner "
      "can delete the topic, group or user. Delete a KEDA object only if nothing uses it.",
-     "operations/operator.md#conditions"},
+     "reference/resources.md#conditions"},
     {Cause::kAmbiguousCluster, "No cluster serves the resource",
      "Its namespace has several Gantry releases or none, or the cluster that it names does not "
      "serve it.",
      "Set spec.cluster, or the cluster's allowedNamespaces, as the message says.",
-     "operations/operator.md#conditions"},
+     "reference/resources.md#conditions"},
     {Cause::kChangedByHand, "The operator reverted a change",
      "A topic, group or user on a broker, or an object of a managed cluster, had drifted from its "
      "resource.",
@@ -40,7 +40,7 @@ constexpr auto kRows = std::to_array<Entry>({
     {Cause::kCannotScale, "The consumer group cannot be autoscaled",
      "The group uses broadcasting mode, its topic is missing, or KEDA rejects the ScaledObject.",
      "Use CLUSTERING mode, and check that the group's topics and scale target exist.",
-     "operations/operator.md#conditions"},
+     "reference/resources.md#conditions"},
     {Cause::kMessagesLeft, "A broker set being removed is not yet drained",
      "It holds unconsumed messages, pending timer messages or open transactions, or producers may "
      "still send to it.",
@@ -49,7 +49,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "operations/kubernetes.md#remove-broker-sets"},
     {Cause::kPodWaits, "A pod is waiting to stop", "Its broker set currently needs this member.",
      "Restore the listed members. Do not force-delete the pod.",
-     "operations/kubernetes.md#restarts"},
+     "reference/chart.md#restarts"},
     {Cause::kNoExternalAddress, "The broker has no external address",
      "Its Service has no load balancer yet, its node lacks the selected address type, or the VIP "
      "channel's node port is taken.",
