@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <ranges>
 #include <span>
@@ -169,6 +170,8 @@ void warn_of_sets_elsewhere(Context& context, const BrokerFilter& filter, const 
 Outcome list_backups(Context& context, const std::string& place) {
   const auto entries = series_at(context, place).list();
   if (!entries) return backup_failure(entries.error());
+  if (std::error_code error; !place.contains("://") && !std::filesystem::exists(place, error))
+    context.warn(fmt::format("the directory {} does not exist", printable(place)));
   Table table({{"NAME"}, {"COMPLETED"}, {"SIZE"}, {"BROKER SETS"}});
   for (const backup::SeriesEntry& entry : *entries) {
     if (!entry.damage.empty()) context.warn(printable(entry.damage));

@@ -106,7 +106,13 @@ Result<void> restore_manifest(Context& context, const RestoreOptions& options,
 
 Result<void> restore_backup(Context& context, const RestoreOptions& options,
                             backup::Archive& archive) {
-  const auto manifest = GANTRY_TRY(backup::Manifest::read(archive));
+  auto read = backup::Manifest::read(archive);
+  if (!read && read.error().code == ErrorCode::kNotFound && options.name.empty()) {
+    const auto named = series_at(context, options.place).list();
+    if (named && !named->empty())
+      read.error().message += "; the backups here have names, so add --name latest or --name NAME";
+  }
+  const auto manifest = GANTRY_TRY(std::move(read));
   const auto pool = GANTRY_TRY(series_at(context, options.place).pool(options.set));
   const auto tier =
       GANTRY_TRY(open_referred_tier(context, options.tier_place, manifest, options.set));

@@ -76,6 +76,8 @@ def incomplete(context):
         "but the new cluster has"
         in restore_named(place, store, "--name", "latest", "--sets", "broker-a", "broker-b", status=1).stderr
     )
+    assert "add --name latest" in restore_named(place, store, status=None).stderr
+    assert "does not exist" in gantry(NOBODY, "backup", f"{place}-typo", "--list").stderr
     restore_named(place, store, "--name", "latest")
     assert "nothing is restored" in restore_named(place, store, "--name", "absent", "--keep-existing").stderr
 
