@@ -3,12 +3,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - crd/gantrybackups.yaml
-  - crd/gantryclusters.yaml
-  - crd/gantryconsumergroups.yaml
-  - crd/gantryswitchovers.yaml
-  - crd/gantrytopics.yaml
-  - crd/gantryusers.yaml
+  - ../charts/gantry/crds  # kustomize does not follow the links in crd/
   - rbac/admin.yaml
   - rbac/editor.yaml
   - rbac/viewer.yaml

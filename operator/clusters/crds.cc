@@ -36,6 +36,7 @@ Result<std::string> apply_crds(const kube::ServiceAccount& account, const std::s
   std::string names;
   std::error_code unreadable;
   for (const auto& entry : std::filesystem::directory_iterator(directory, unreadable)) {
+    if (entry.path().extension() != ".yaml") continue;
     std::ifstream file(entry.path());
     const std::string yaml(std::istreambuf_iterator<char>(file), {});
     const std::string name = yaml_text(yaml, {"metadata", "name"});

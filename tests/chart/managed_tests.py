@@ -53,7 +53,7 @@ def operator_chart():
         re.findall(r"^(?:appV|v)ersion: .*", (chart / "Chart.yaml").read_text(), re.M) for chart in (helm.CHART, OPERATOR_CHART)
     ]
     expect(versions[0] == versions[1], versions)
-    definitions = {yaml.safe_load(path.read_text())["metadata"]["name"] for path in (helm.CHART / "crds").iterdir()}
+    definitions = {yaml.safe_load(path.read_text())["metadata"]["name"] for path in (helm.CHART / "crds").glob("*.yaml")}
     hook = helm.select(operator_objects(), "ClusterRole", "gantry-operator-crds")[0]
     expect(set(hook["rules"][0]["resourceNames"]) == definitions, hook)
 

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is written about the chart, and beside it, is true."""
 import re
+import subprocess
 
 import dashboards
+import yaml
 from harness import config_schema, helm, metric_names, values_page
 from suite import expect, test
 
@@ -27,9 +29,12 @@ def config_keys():
 
 @test("page.resource-definitions-are-those-of-operator-config")
 def definitions():
-    ours, theirs = ({path.name: path.read_text() for path in folder.glob("*")}
-                    for folder in (helm.ROOT / "operator-config" / "crd", helm.CHART / "crds"))
-    expect(ours and ours == theirs, "charts/gantry/crds is not a copy of operator-config/crd")
+    definitions = sorted((helm.CHART / "crds").glob("*.yaml"))
+    linked = sorted(path.resolve() for path in (helm.ROOT / "operator-config" / "crd").iterdir())
+    expect(definitions and linked == definitions, "operator-config/crd needs one link to each file of charts/gantry/crds")
+    built = subprocess.check_output([helm.tool("kubectl"), "kustomize", helm.ROOT / "operator-config"], text=True)
+    for path in definitions:
+        expect(yaml.safe_load(path.read_text()) in yaml.safe_load_all(built), f"charts/gantry/crds/Kustomization lacks {path.name}")
 
 
 @test("page.version-is-the-project's")

@@ -4,15 +4,13 @@
 import functools
 import json
 import re
-import shutil
 import textwrap
 
 import yaml
 
 from harness import helm
 
-SOURCE = helm.ROOT / "operator-config" / "crd"
-DEFINITION = SOURCE / "gantryclusters.yaml"
+DEFINITION = helm.CHART / "crds" / "gantryclusters.yaml"
 INDENT = " " * 12
 BEGIN = f"{INDENT}# Generated from values.schema.json by tests/chart/run --write-schema.\n"
 END = f"{INDENT}# End of the generated part.\n"
@@ -112,4 +110,3 @@ def make():
 
 def write():
     DEFINITION.write_text(make())
-    shutil.copytree(SOURCE, helm.CHART / "crds", dirs_exist_ok=True)
