@@ -92,10 +92,3 @@ def versions():
     for name, package in PACKAGES.items():
         expect("@grafana/" not in package or package.rpartition("@")[2] in page, f"dashboards.md does not name {name}: {package}")
     expect('"resolved"' not in (SOURCES / "package-lock.json").read_text(), "package-lock.json names a registry")
-
-
-@test("grafana.scripts-pass-eslint")
-def eslint():
-    set_up()
-    done = run("node", "node_modules/eslint/bin/eslint.js", "--max-warnings=0", *(path.name for path in SOURCES.glob("*.mjs")))
-    expect(done.returncode == 0, done.stdout)

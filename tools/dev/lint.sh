@@ -9,6 +9,7 @@ cd "$here/../.."
 . "$here/common.sh"
 install_packages "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}"
 bad=0
+tools/cluster/install lint || bad=1
 
 sources | xargs -r clang-format-19 --dry-run -Werror > /tmp/format.$$ 2>&1 || {
   echo "lint: not formatted (./dev fmt):"
@@ -64,7 +65,6 @@ fi
 
 # Some chart tests start the servers with the chart's configuration files.
 build release products || bad=1
-tools/cluster/install lint || bad=1
 PATH=${KUBE_CACHE:-$HOME/.cache/gantry/cluster}/bin:$PATH
 tests/chart/run || bad=1
 actionlint || bad=1
