@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Builds the programs of an earlier commit, for the tests of upgrades, and prints the folder that has them.
-# GANTRY_EARLIER names the commit. The default is the previous release or, before the first one, the last commit
-# whose members have no secret (feature level 4).
+# GANTRY_EARLIER names the commit. The default is the latest release.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-previous_release() { git describe --tags --abbrev=0 --match 'v*' HEAD^ 2> /dev/null; }
-commit=$(git rev-parse --verify "${GANTRY_EARLIER:-$(previous_release || echo 37afe34)}^{commit}")
+commit=$(git rev-parse --verify "${GANTRY_EARLIER:-d9c9b18}^{commit}")
 folder=$PWD/build/earlier/$commit
 if [ ! -e "$folder/bin/gantry" ]; then
   rm -rf "$folder/bin"

@@ -7,7 +7,7 @@
 quick_suites=(dev compat corpora unit sim java processes)
 # e2e mostly waits, so the other build trees are compiled beside it.
 full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients docker smoke e2e managed rehearsal sanitized fuzz races upgrade lint)
-other_suites=(shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
+other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
@@ -79,6 +79,8 @@ suite_e2e() { tests/e2e/run; }
 suite_managed() { tests/e2e/run --managed; }
 suite_rehearsal() { tests/e2e/run --rehearsal; }
 suite_sanitized() { build dev all && run_ctest dev -L 'library|product' && with_socket_threads dev; }
+# Callback lifetimes rest on a convention, so CI runs some seeds with AddressSanitizer.
+suite_sanitized-seeds() { build dev feature_sim && run_ctest dev -R '^feature_sim$' --verbose; }
 suite_fuzz() { build dev fuzzers && tests/fuzz/run; }
 suite_lint() { tools/dev/lint.sh; }
 suite_packages() { tools/dev/package.sh && tests/package/run; }
@@ -107,8 +109,7 @@ suite_races() {
   return "$status"
 }
 
-# An empty commit stands for the default of earlier.sh. The tests of deduplication and tiered storage need one of the others.
-upgrade_commits=('' d3bab4d d9c9b18)
+upgrade_commits=(e48fb80 8a3e40b d3bab4d d9c9b18) # every release
 upgrade_from() { # COMMIT
   local earlier
   earlier=${GANTRY_EARLIER_BIN_DIR:-$(GANTRY_EARLIER=$1 tools/dev/earlier.sh)} &&

@@ -17,9 +17,16 @@ endforeach()
 # Another fiber changes the conditions of loops, and the simulated sockets leave some members of the real headers unused.
 target_compile_options(feature_sim PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-for-loop-analysis -Wno-unused-private-field>)
 
-add_test(NAME feature_sim COMMAND feature_sim --seeds 20 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
+if(GANTRY_SANITIZE)
+  add_test(NAME feature_sim COMMAND feature_sim --seeds 12 --sets 2 --no-shrink)
+else()
+  add_test(NAME feature_sim COMMAND feature_sim --seeds 20 --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
+endif()
 gantry_count_test(feature_sim sim product)
 set_tests_properties(feature_sim PROPERTIES TIMEOUT 900 COST 950)
+if(GANTRY_SANITIZE)
+  return()
+endif()
 add_test(NAME feature_sim_coverage COMMAND feature_sim --seeds 500 --sets 60 --coverage
                                           --list "${CMAKE_CURRENT_SOURCE_DIR}/regression_seeds.txt")
 add_test(NAME feature_sim_fresh COMMAND feature_sim --seeds 0 --fresh 100)
