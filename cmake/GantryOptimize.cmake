@@ -3,6 +3,15 @@
 option(GANTRY_OPTIMIZE "Optimise at link time, and with the checked-in profile where it fits" OFF)
 option(GANTRY_INSTRUMENT "Build programs that record a profile" OFF)
 
+# The preset `release` compiles code off the message path with -O1, which takes two thirds of the time. -O0 and -Og are hardly
+# quicker, and the linker could then give the message path their unoptimised copies of shared templates.
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT GANTRY_OPTIMIZE AND NOT GANTRY_INSTRUMENT)
+  # The beginnings of the names of unity units, after "gantry_".
+  set(GANTRY_COLD_UNITS backup bucket cli client cluster_operator_app config errors http json kube membership_client namesrv_app
+                        operator_app otlp process sidecar_app broker_app_control broker_app_frontend_grpc_admin broker_app_frontend_http)
+  list(JOIN GANTRY_COLD_UNITS "|" GANTRY_COLD_UNITS)
+endif()
+
 if(GANTRY_INSTRUMENT)
   add_compile_options(-fprofile-generate -fprofile-update=atomic)
   add_link_options(-fprofile-generate)
