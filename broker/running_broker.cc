@@ -282,9 +282,8 @@ Result<std::uint16_t> BrokerParts::listen() {
   if (!port) return port;
   connections_.add(*server_);
   if (config_.listen_port > kFastPortDistance) {
-    const auto fast = fast_server_->listen(
-        config_.bind_address, static_cast<std::uint16_t>(config_.listen_port - kFastPortDistance));
-    if (!fast) return fast;
+    GANTRY_TRY(fast_server_->listen(
+        config_.bind_address, static_cast<std::uint16_t>(config_.listen_port - kFastPortDistance)));
     connections_.add(*fast_server_);
   }
   return port;

@@ -244,7 +244,7 @@ Outcome prepare_connections(const CLI::App& tool, Context& context) {
   }
   const std::string command = tool.get_subcommands().front()->get_name();
   if (std::ranges::count(kWithoutProfile, command) == 0) {
-    if (auto applied = apply_profile(context); !applied) return applied;
+    GANTRY_TRY(apply_profile(context));
   } else if (context.given.contains("--profile")) {
     return bad_usage("--profile does not apply to 'gantry " + command + "'");
   }

@@ -36,9 +36,8 @@ Outcome list_rules(Context& context, const std::string& user) {
   Table table({{"USER"}, {"DECISION"}, {"ACTIONS"}, {"RESOURCE"}, {"FROM"}, {"POLICY"}});
   std::set<std::vector<std::string>> shown;  // broker sets usually have the same rules
   for (const BrokerNode& node : masters) {
-    const auto acls = context.broker(node.address).rules();
-    if (!acls) return fail(acls.error());
-    for (const AclInfo& acl : *acls) {
+    const auto acls = GANTRY_TRY(context.broker(node.address).rules());
+    for (const AclInfo& acl : acls) {
       if (!user.empty() && acl.subject != subject_of(user)) continue;
       for (const AclPolicyInfo& policy : acl.policies) {
         for (const AclRuleInfo& rule : policy.rules) {
@@ -115,20 +114,19 @@ Outcome remove_rules(Context& context, const std::string& user, const std::strin
 
 Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers& acl, int& made) {
   client::Broker broker = context.broker(node.address);
-  const auto known = broker.users();
-  if (!known) return fail(known.error());
+  const auto known = GANTRY_TRY(broker.users());
   std::set<std::string, std::less<>> names;
-  for (const protocol::UserInfo& user : *known) names.insert(user.username);
+  for (const protocol::UserInfo& user : known) names.insert(user.username);
   for (const ImportedUsers::Account& account : acl.accounts) {
     if (names.contains(account.user.username)) {
       context.warn(fmt::format("user {} already exists on broker {} and is left unchanged",
                                account.user.username, node.name));
       continue;
     }
-    if (auto done = broker.create_user(account.user); !done) return fail(done.error());
+    GANTRY_TRY(broker.create_user(account.user));
     ++made;
     if (account.acl.policies.empty()) continue;
-    if (auto done = broker.put_rules(account.acl); !done) return fail(done.error());
+    GANTRY_TRY(broker.put_rules(account.acl));
   }
   return {};
 }
@@ -186,9 +184,7 @@ Outcome import_users(Context& context, const std::string& path, const BrokerFilt
     return bad_usage("a store holds one broker's users; specify that broker with --broker");
   }
   int made = 0;
-  for (const BrokerNode& node : masters) {
-    if (auto done = import_at(context, node, *acl, made); !done) return done;
-  }
+  for (const BrokerNode& node : masters) GANTRY_TRY(import_at(context, node, *acl, made));
   for (const std::string& sentence : acl->left_out) context.warn(sentence);
   context.env.out << fmt::format("{} users created on {} brokers.\n", made, masters.size());
   return {};

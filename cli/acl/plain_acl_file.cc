@@ -53,9 +53,8 @@ Result<YamlFields> fields_of(const YAML::Node& map, int& maps_left) {
   if (!merge) return fields;
   const YAML::Node& sources = merge.mapped().value;
   for (std::size_t i = 0; i < (sources.IsSequence() ? sources.size() : 1); ++i) {
-    auto merged = fields_of(sources.IsSequence() ? sources[i] : sources, maps_left);
-    if (!merged) return merged;
-    fields.merge(*merged);
+    auto merged = GANTRY_TRY(fields_of(sources.IsSequence() ? sources[i] : sources, maps_left));
+    fields.merge(merged);
   }
   return fields;
 }

@@ -57,9 +57,8 @@ std::expected<Queues, Failure> writable(Context& context, const std::string& top
 std::expected<Queues, Failure> writable(Context& context, const std::set<std::string>& topics) {
   Queues all;
   for (const std::string& topic : topics) {
-    const auto queues = writable(context, topic);
-    if (!queues) return queues;
-    all.insert(all.end(), queues->begin(), queues->end());
+    const auto queues = GANTRY_TRY(writable(context, topic));
+    all.insert(all.end(), queues.begin(), queues.end());
   }
   return all;
 }
@@ -205,8 +204,8 @@ Outcome finish_both(Context& context, const BenchReport& sent, const BenchReport
     context.env.out << sent.text() << '\n' << received.text();
   }
   context.env.out << std::flush;
-  if (auto outcome = sent.outcome(); !outcome) return outcome;
-  if (auto outcome = received.outcome(); !outcome) return outcome;
+  GANTRY_TRY(sent.outcome());
+  GANTRY_TRY(received.outcome());
   if (missing <= 0 || context.env.stop.stop_requested()) return {};
   return fail(ExitCode::kFailed, Cause::kPartlyDone,
               fmt::format("{} messages that were sent have not arrived", format_count(missing)));

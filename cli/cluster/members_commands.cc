@@ -173,9 +173,7 @@ Outcome join(Context& context, const std::string& broker, const std::string& add
         fmt::format("the new member at {} has become unreachable; it is a learner", address),
         "Start it and run the same command again.");
   }
-  if (!learner) {
-    if (auto promoted = promote_when_caught_up(context, set, *member); !promoted) return promoted;
-  }
+  if (!learner) GANTRY_TRY(promote_when_caught_up(context, set, *member));
   say(context,
       {{"uuid", member->uuid}, {"number", member->number}, {"role", learner ? "learner" : "voter"}},
       fmt::format("{} at {} is member {} of {}, a {}", member->uuid, address, member->number,

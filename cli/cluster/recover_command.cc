@@ -197,7 +197,7 @@ Outcome recover(Context& context, const RecoverOptions& options) {
                 "Start every member that you can. If the unreachable members are permanently lost, "
                 "add --accept-loss.");
   }
-  if (const auto done = carry_out(context, plan); !done) return done;
+  GANTRY_TRY(carry_out(context, plan));
   if (context.options.json) {
     print_json(context, plan_json(plan, true));
   } else {

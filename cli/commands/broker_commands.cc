@@ -105,9 +105,7 @@ std::expected<std::vector<MemberSettings>, Failure> read_member_settings(
   if (const auto errors = read_errors_of(members); errors.size() == members.size()) {
     return std::unexpected(fail_with_all(context, errors).error());
   }
-  for (const std::string& key : keys) {
-    GANTRY_TRY(check_setting_key(key, members));
-  }
+  for (const std::string& key : keys) GANTRY_TRY(check_setting_key(key, members));
   return members;
 }
 

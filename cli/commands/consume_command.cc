@@ -50,7 +50,7 @@ class Consume {
         loop_(pull_options()) {}
 
   Outcome run() {
-    if (auto started = start(); !started) return started;
+    GANTRY_TRY(start());
     Outcome outcome;
     auto next_commit = steady_clock::now() + kCommitPeriod;
     auto next_route = steady_clock::now() + kRoutePeriod;
@@ -107,9 +107,7 @@ class Consume {
                               options_.queue.empty() ? "" : " ", options_.queue),
                   fmt::format("See its queues with: gantry topic describe {}", options_.topic));
     }
-    for (const QueueAddress& queue : queues) {
-      if (auto added = add_queue(queue, from_); !added) return added;
-    }
+    for (const QueueAddress& queue : queues) GANTRY_TRY(add_queue(queue, from_));
     return {};
   }
 
@@ -117,21 +115,11 @@ class Consume {
     client::Broker broker = context_.broker(queue.address);
     std::optional<std::int64_t> offset;
     if (!options_.group.empty()) {
-      const auto stored = broker.consumer_offset(options_.group, queue.queue);
-      if (!stored) return fail(stored.error());
-      offset = *stored;
+      offset = GANTRY_TRY(broker.consumer_offset(options_.group, queue.queue));
     }
-    if (!offset) {
-      const auto begin = offset_of(broker, queue.queue, from);
-      if (!begin) return fail(begin.error());
-      offset = *begin;
-    }
+    if (!offset) offset = GANTRY_TRY(offset_of(broker, queue.queue, from));
     std::optional<std::int64_t> stop_at;
-    if (!options_.follow) {
-      const auto end = broker.max_offset(queue.queue);
-      if (!end) return fail(end.error());
-      stop_at = *end;
-    }
+    if (!options_.follow) stop_at = GANTRY_TRY(broker.max_offset(queue.queue));
     queues_[queue.queue] = {queue.address, stop_at, {}, {}, {}};
     loop_.add(queue, *offset, stop_at);
     return {};
@@ -245,9 +233,8 @@ class Consume {
     if (options_.group.empty()) return {};
     for (auto& [name, queue] : queues_) {
       if (!queue.processed || queue.processed == queue.committed) continue;
-      auto done =
-          context_.broker(queue.address).commit_offset(options_.group, name, *queue.processed);
-      if (!done) return fail(done.error());
+      GANTRY_TRY(
+          context_.broker(queue.address).commit_offset(options_.group, name, *queue.processed));
       queue.committed = queue.processed;
     }
     return {};

@@ -55,11 +55,9 @@ std::expected<std::vector<LetterQueue>, Failure> letter_queues(Context& context,
     if (!queue.empty() && (at.queue.broker_name != only.broker || at.queue.queue_id != only.id)) {
       continue;
     }
-    const auto begin = context.broker(at.address).min_offset(at.queue);
-    if (!begin) return fail(begin.error());
-    const auto end = context.broker(at.address).max_offset(at.queue);
-    if (!end) return fail(end.error());
-    if (*begin < *end) found.push_back({at, *begin, *end});
+    const auto begin = GANTRY_TRY(context.broker(at.address).min_offset(at.queue));
+    const auto end = GANTRY_TRY(context.broker(at.address).max_offset(at.queue));
+    if (begin < end) found.push_back({at, begin, end});
   }
   return found;
 }
@@ -72,11 +70,10 @@ std::expected<std::vector<client::Message>, Failure> read_letters(Context& conte
   offset = std::max(offset, queue.begin);
   while (letters.size() < count_max && offset < queue.end) {
     const auto count = static_cast<int>(std::min(kPullMax, count_max - letters.size()));
-    auto pulled = context.broker(queue.at.address).pull(queue.at.queue, offset, count);
-    if (!pulled) return fail(pulled.error());
-    std::ranges::move(pulled->messages, std::back_inserter(letters));
-    if (pulled->answer.next_offset <= offset) break;
-    offset = pulled->answer.next_offset;
+    auto pulled = GANTRY_TRY(context.broker(queue.at.address).pull(queue.at.queue, offset, count));
+    std::ranges::move(pulled.messages, std::back_inserter(letters));
+    if (pulled.answer.next_offset <= offset) break;
+    offset = pulled.answer.next_offset;
   }
   return letters;
 }

@@ -152,9 +152,9 @@ std::expected<std::vector<Chosen>, Failure> choose_all(Context& context,
     return {};
   };
   for (const std::int64_t offset : options.offsets) {
-    const auto letter = context.broker(queue.at.address).message_of_queue(queue.at.queue, offset);
-    if (!letter) return fail(letter.error());
-    GANTRY_TRY(add(*letter));
+    const auto letter =
+        GANTRY_TRY(context.broker(queue.at.address).message_of_queue(queue.at.queue, offset));
+    GANTRY_TRY(add(letter));
   }
   constexpr std::size_t kReadAtOnce = 256;
   const auto max = static_cast<std::size_t>(options.count_max);
@@ -162,9 +162,7 @@ std::expected<std::vector<Chosen>, Failure> choose_all(Context& context,
     const auto letters =
         GANTRY_TRY(read_letters(context, queue, from, std::min(kReadAtOnce, max - chosen.size())));
     if (letters.empty()) break;
-    for (const Message& letter : letters) {
-      GANTRY_TRY(add(letter));
-    }
+    for (const Message& letter : letters) GANTRY_TRY(add(letter));
     from = letters.back().queue_offset + 1;
   }
   return chosen;
@@ -268,7 +266,7 @@ Outcome resend(Context& context, const ResendOptions& options) {
                             "{}",
                             queue.name(), options.from, queue.begin, queue.end - 1));
   }
-  if (auto agreed = confirm_resend(context, options, chosen); !agreed) return agreed;
+  GANTRY_TRY(confirm_resend(context, options, chosen));
   Json sent = Json::array();
   auto outcome = send_all(context, options, queue, chosen, sent);
   if (context.options.json) {

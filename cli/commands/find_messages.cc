@@ -25,18 +25,17 @@ std::expected<std::vector<Message>, Failure> query_broker(Context& context,
   while (all.size() < wanted) {
     query.count_max = static_cast<int>(std::min<std::size_t>(kPageMax, wanted - all.size()));
     const Message* const last = all.empty() ? nullptr : &all.back();
-    auto page = context.broker(address).query_messages(query, last);
-    if (!page) return fail(page.error());
-    if (page->empty()) break;
-    if (std::ranges::find(all, page->front().position, &Message::position) != all.end()) {
-      if (std::cmp_equal(page->size(), query.count_max)) {
+    auto page = GANTRY_TRY(context.broker(address).query_messages(query, last));
+    if (page.empty()) break;
+    if (std::ranges::find(all, page.front().position, &Message::position) != all.end()) {
+      if (std::cmp_equal(page.size(), query.count_max)) {
         context.warn(
             fmt::format("broker {} returns only its newest {} messages: it does not support paging",
                         address, all.size()));
       }
       break;
     }
-    std::ranges::move(*page, std::back_inserter(all));
+    std::ranges::move(page, std::back_inserter(all));
   }
   return all;
 }
@@ -50,9 +49,8 @@ std::expected<std::vector<Message>, Failure> query_brokers(Context& context,
   for (const protocol::BrokerData& data : route.broker_datas) {
     const auto address = client::any_address(data);
     if (!address) continue;
-    auto found = query_broker(context, *address, query);
-    if (!found) return found;
-    std::ranges::move(*found, std::back_inserter(all));
+    auto found = GANTRY_TRY(query_broker(context, *address, query));
+    std::ranges::move(found, std::back_inserter(all));
   }
   std::ranges::stable_sort(all, {}, &Message::store_timestamp_ms);
   return all;

@@ -64,9 +64,7 @@ Outcome list_groups(Context& context, bool all, const BrokerFilter& filter) {
 
 Outcome show_lag(Context& context, const std::string& name, const std::string& topic) {
   const auto group = GANTRY_TRY(find_group(context, name));
-  if (!topic.empty()) {
-    GANTRY_TRY(context.route(topic));
-  }
+  if (!topic.empty()) GANTRY_TRY(context.route(topic));
   const auto stats = GANTRY_TRY(collect_stats(context, name, topic, group.brokers));
   const std::string quota = throttling_quota(context, name, group.brokers);
   if (context.options.json) {
@@ -137,15 +135,10 @@ Outcome delete_group(Context& context, const std::string& name, bool yes) {
         fmt::format("group {} has {} member{} online", name, online, online == 1 ? "" : "s"),
         "Stop its consumers first: an online consumer recreates the group.");
   }
-  if (auto agreed = confirm(
-          context, yes, fmt::format("Delete group {} with its offsets and retry messages?", name));
-      !agreed) {
-    return agreed;
-  }
+  GANTRY_TRY(confirm(context, yes,
+                     fmt::format("Delete group {} with its offsets and retry messages?", name)));
   for (const BrokerNode& node : group.brokers) {
-    if (auto done = context.broker(node.address).delete_group(name); !done) {
-      return fail(done.error());
-    }
+    GANTRY_TRY(context.broker(node.address).delete_group(name));
   }
   if (context.options.json) {
     print_json(context, {{"group", name}, {"deleted", true}});

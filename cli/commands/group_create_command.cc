@@ -41,10 +41,9 @@ Outcome create_group(Context& context, const GroupOptions& options) {
   std::vector<std::pair<BrokerNode, Config>> changes;
   std::vector<std::string> warnings;
   for (const BrokerNode& node : masters) {
-    const auto groups = context.broker(node.address).groups();
-    if (!groups) return fail(groups.error());
-    const auto found = groups->find(options.group);
-    const bool exists = found != groups->end();
+    const auto groups = GANTRY_TRY(context.broker(node.address).groups());
+    const auto found = groups.find(options.group);
+    const bool exists = found != groups.end();
     const Config before = exists ? found->second : Config();
     auto wanted = GANTRY_TRY(with_options(before, options));
     warn_of_idle_attributes(context, node, wanted, warnings);
@@ -63,8 +62,7 @@ Outcome create_group(Context& context, const GroupOptions& options) {
   }
   Json changed = Json::array();
   for (const auto& [node, config] : changes) {
-    if (auto done = context.broker(node.address).update_group(config); !done)
-      return fail(done.error());
+    GANTRY_TRY(context.broker(node.address).update_group(config));
     changed.push_back(node.name);
   }
   if (context.options.json) {

@@ -37,9 +37,7 @@ Outcome set_mode(Context& context, const PopOptions& options) {
   const auto masters = GANTRY_TRY(context.masters_of(options.topic));
   for (const BrokerNode& node : masters) {
     mode.pop_share_queue_num = share_at(context, node, options);
-    if (auto done = context.broker(node.address).set_request_mode(mode); !done) {
-      return fail(done.error());
-    }
+    GANTRY_TRY(context.broker(node.address).set_request_mode(mode));
   }
   const std::string_view name = protocol::message_request_mode_name(mode.mode);
   if (context.options.json) {

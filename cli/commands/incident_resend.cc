@@ -42,12 +42,11 @@ std::expected<std::set<LetterPlace>, Failure> parse_letters(
 std::expected<LetterRanges, Failure> select_letters(Context& context,
                                                     const ResendOptions& options) {
   auto places = GANTRY_TRY(parse_letters(options.letters));
-  const auto queues = letter_queues(context, options.group, options.queue);
-  if (!queues) return queues;
-  if (queues->size() > 1 && (!options.offsets.empty() || options.from > 0 || options.count_max > 0))
-    return which_queue(*queues);
+  const auto queues = GANTRY_TRY(letter_queues(context, options.group, options.queue));
+  if (queues.size() > 1 && (!options.offsets.empty() || options.from > 0 || options.count_max > 0))
+    return which_queue(queues);
   LetterRanges ranges;
-  for (LetterQueue queue : *queues) {
+  for (LetterQueue queue : queues) {
     for (const std::int64_t offset : options.offsets) places.emplace(queue.name(), offset);
     queue.begin = std::max(queue.begin, options.from);
     if (!places.empty() || queue.begin >= queue.end) continue;
@@ -55,8 +54,8 @@ std::expected<LetterRanges, Failure> select_letters(Context& context,
     ranges.push_back(std::move(queue));
   }
   for (const auto& [name, offset] : places) {
-    const auto queue = std::ranges::find(*queues, name, &LetterQueue::name);
-    if (queue == queues->end() || offset < queue->begin || offset >= queue->end) {
+    const auto queue = std::ranges::find(queues, name, &LetterQueue::name);
+    if (queue == queues.end() || offset < queue->begin || offset >= queue->end) {
       return fail(ExitCode::kNotFound, Cause::kNoMessage,
                   fmt::format("group {} has no dead letter {}:{}; nothing was sent", options.group,
                               name, offset),

@@ -64,9 +64,8 @@ Outcome show_kv(Context& context, const KvOptions& options) {
       holders[{options.key, std::string(answer.find("value").value_or(""))}].push_back(address);
       continue;
     }
-    const auto body = protocol::KVTable::from_json(answer.body);
-    if (!body) return fail(body.error());
-    for (const auto& [key, value] : body->table) holders[{key, value}].push_back(address);
+    const auto body = GANTRY_TRY(protocol::KVTable::from_json(answer.body));
+    for (const auto& [key, value] : body.table) holders[{key, value}].push_back(address);
   }
   for (const Error& error : responses.errors) context.warn(error.message);
   if (holders.empty() && !lists) {

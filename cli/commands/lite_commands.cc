@@ -28,24 +28,24 @@ Outcome describe_lite(Context& context, const LiteOptions& options) {
   Table table(
       {{"BROKER"}, {"FIRST", Align::kRight}, {"END", Align::kRight}, {"NEWEST"}, {"SUBSCRIBERS"}});
   for (const BrokerNode& node : masters) {
-    const auto info = context.broker(node.address).lite_topic(options.topic, options.lite);
-    if (!info) return fail(info.error());
-    if (!info->here && info->subscribers.empty()) continue;
+    const auto info =
+        GANTRY_TRY(context.broker(node.address).lite_topic(options.topic, options.lite));
+    if (!info.here && info.subscribers.empty()) continue;
     Json subscribers = Json::array();
     std::string names;
-    for (const protocol::LiteSubscriber& subscriber : info->subscribers) {
+    for (const protocol::LiteSubscriber& subscriber : info.subscribers) {
       subscribers.push_back({{"group", subscriber.group}, {"clientId", subscriber.client_id}});
       if (!names.empty()) names += ", ";
       names += fmt::format("{}/{}", subscriber.group, subscriber.client_id);
     }
-    const auto& offsets = info->offsets;
+    const auto& offsets = info.offsets;
     list.push_back({{"broker", node.name},
                     {"first", offsets.min},
                     {"end", offsets.max},
                     {"newestMs", offsets.last_ms},
                     {"subscribers", subscribers}});
     table.add({node.name, std::to_string(offsets.min), std::to_string(offsets.max),
-               info->here ? format_time(offsets.last_ms) : "-", std::move(names)});
+               info.here ? format_time(offsets.last_ms) : "-", std::move(names)});
   }
   if (list.empty()) {
     return fail(

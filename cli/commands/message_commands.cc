@@ -98,9 +98,9 @@ std::expected<Message, Failure> get_by_place(Context& context, const GetOptions&
   const auto route = GANTRY_TRY(context.route(options.topic));
   for (const client::QueueAddress& queue : client::readable_queues(options.topic, route)) {
     if (queue.queue.broker_name != name->broker || queue.queue.queue_id != name->id) continue;
-    auto message = context.broker(queue.address).message_of_queue(queue.queue, options.offset);
-    if (!message) return fail(message.error());
-    return std::move(*message);
+    auto message =
+        GANTRY_TRY(context.broker(queue.address).message_of_queue(queue.queue, options.offset));
+    return message;
   }
   return fail(ExitCode::kNotFound, Cause::kNoQueue,
               fmt::format("topic {} has no readable queue {}", options.topic, options.queue),

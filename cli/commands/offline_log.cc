@@ -98,9 +98,7 @@ Result<std::unique_ptr<OfflineLog>> OfflineLog::open(const std::string& director
   for (const std::string& path : self->fs_.left_alone()) {
     self->remarks_.push_back(fmt::format("{} is shorter than a full file and is skipped", path));
   }
-  if (self->live_end_) {
-    self->live_end_ = GANTRY_TRY(self->end_of_written());
-  }
+  if (self->live_end_) self->live_end_ = GANTRY_TRY(self->end_of_written());
   self->load_epochs(root + "/raft");
   return self;
 }

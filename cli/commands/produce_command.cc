@@ -294,9 +294,8 @@ Outcome produce_file(Context& context, const ProduceOptions& options) {
         !keep_send_rate(context, options.rate, begin, reporter.count()))
       return fail(ExitCode::kFailed, Cause::kPartlyDone, "interrupted");
     if (message.deliver_at_ms <= context.env.clock.wall_ms()) message.deliver_at_ms = 0;
-    const auto sent = send_patiently(context, producer, message, options.retry);
-    if (!sent) return fail(sent.error());
-    reporter.sent(*sent);
+    const auto sent = GANTRY_TRY(send_patiently(context, producer, message, options.retry));
+    reporter.sent(sent);
     reporter.progress(total);
     return {};
   });

@@ -50,7 +50,7 @@ Outcome list_profiles(Context& context) {
 
 Outcome change_and_list_profiles(Context& context,
                                  const std::function<Outcome(Profiles&)>& change) {
-  if (auto changed = change_profiles(context.env, change); !changed) return changed;
+  GANTRY_TRY(change_profiles(context.env, change));
   return list_profiles(context);
 }
 

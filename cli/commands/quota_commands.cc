@@ -58,18 +58,16 @@ std::expected<std::vector<BrokerNode>, Failure> sets_for_quota(Context& context,
   auto leaders = context.masters(filter);
   if (!leaders || quota.name.ends_with('*')) return leaders;
   if (quota.kind == "topic") {
-    const auto with_topic = context.masters_of(quota.name);
-    if (!with_topic) return with_topic;
+    const auto with_topic = GANTRY_TRY(context.masters_of(quota.name));
     std::erase_if(*leaders, [&](const BrokerNode& leader) {
-      return std::ranges::count(*with_topic, leader.name, &BrokerNode::name) == 0;
+      return std::ranges::count(with_topic, leader.name, &BrokerNode::name) == 0;
     });
     if (leaders->empty()) return topic_not_found(quota.name);
   } else if (quota.kind == "group") {
     GANTRY_TRY(find_group(context, quota.name));
   } else {
-    const auto users = context.broker(leaders->front().address).users();
-    if (!users) return fail(users.error());
-    if (std::ranges::count(*users, quota.name, &protocol::UserInfo::username) == 0) {
+    const auto users = GANTRY_TRY(context.broker(leaders->front().address).users());
+    if (std::ranges::count(users, quota.name, &protocol::UserInfo::username) == 0) {
       return fail(ExitCode::kNotFound, Cause::kBadSettings,
                   fmt::format("there is no user {}", quota.name),
                   "Name a user of `gantry user list`, a prefix such as 'shop-*', or '*'.");
@@ -119,14 +117,12 @@ Outcome set_quota(Context& context, const QuotaOptions& options) {
   if (const auto valid = protocol::Quota::of(wanted); !valid)
     return bad_usage(valid.error().message);
   const auto leaders = GANTRY_TRY(sets_for_quota(context, wanted, options.sets));
-  const auto shares = options.is_total ? count_shares(context, wanted, leaders) : 1;
-  if (!shares) return fail(shares.error());
+  const auto shares = GANTRY_TRY(options.is_total ? count_shares(context, wanted, leaders) : 1);
   Json changed = Json::array();
   for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
-    const auto list = broker.quotas();
-    if (!list) return fail(list.error());
-    const QuotaSpec* const known = list->find(wanted.kind, wanted.name);
+    const auto list = GANTRY_TRY(broker.quotas());
+    const QuotaSpec* const known = list.find(wanted.kind, wanted.name);
     QuotaSpec quota = known != nullptr ? *known : wanted;
     for (std::size_t i = 0; i < kQuotaLimits.size(); ++i) {
       const std::string name(kQuotaLimits[i].name);
@@ -135,9 +131,9 @@ Outcome set_quota(Context& context, const QuotaOptions& options) {
       if (value == wanted.limits.end()) continue;
       // Connections, topics and groups are on every broker set, so only rates are divided.
       quota.limits[name] =
-          i < protocol::kQuotaRates ? (value->second + *shares - 1) / *shares : value->second;
+          i < protocol::kQuotaRates ? (value->second + shares - 1) / shares : value->second;
     }
-    if (const auto done = broker.set_quota(quota); !done) return fail(done.error());
+    GANTRY_TRY(broker.set_quota(quota));
     changed.push_back(quota_json(quota, leader.name));
     if (context.options.json) continue;
     context.env.out << printable(fmt::format("Quota of {} {} on {}: {}.", quota.kind, quota.name,
@@ -154,13 +150,12 @@ Outcome list_quotas(Context& context, const QuotaOptions& options) {
   Json quotas = Json::array(), throttled = Json::array();
   std::string notes;
   for (const BrokerNode& leader : leaders) {
-    const auto list = context.broker(leader.address).quotas();
-    if (!list) return fail(list.error());
-    for (const QuotaSpec& quota : list->quotas) {
+    const auto list = GANTRY_TRY(context.broker(leader.address).quotas());
+    for (const QuotaSpec& quota : list.quotas) {
       quotas.push_back(quota_json(quota, leader.name));
       table.add({quota.kind, quota.name, leader.name, limits_text(quota)});
     }
-    for (const auto& [group, subject] : list->throttled) {
+    for (const auto& [group, subject] : list.throttled) {
       throttled.push_back({{"group", group}, {"broker", leader.name}, {"quota", subject}});
       notes += printable(fmt::format("Group {} waits for the quota of {} on {}.", group, subject,
                                      leader.name)) +
@@ -182,10 +177,9 @@ Outcome delete_quota(Context& context, const QuotaOptions& options) {
   bool was_there = false;
   for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
-    const auto list = broker.quotas();
-    if (!list) return fail(list.error());
-    if (list->find(subject.kind, subject.name) == nullptr) continue;
-    if (const auto done = broker.set_quota(subject); !done) return fail(done.error());
+    const auto list = GANTRY_TRY(broker.quotas());
+    if (list.find(subject.kind, subject.name) == nullptr) continue;
+    GANTRY_TRY(broker.set_quota(subject));
     was_there = true;
   }
   if (!was_there) {

@@ -35,10 +35,9 @@ std::expected<std::vector<QueueAddress>, Failure> chosen_queues(Context& context
     const auto data =
         std::ranges::find(route.broker_datas, set.broker_name, &protocol::BrokerData::broker_name);
     if ((set.perm & protocol::kPermRead) != 0 || data == route.broker_datas.end()) continue;
-    const auto config =
-        context.broker(client::any_address(*data).value_or("")).topic_config(options.topic);
-    if (!config) return fail(config.error());
-    if (placement_of(*config) == protocol::Placement::kRetired) set.perm |= protocol::kPermRead;
+    const auto config = GANTRY_TRY(
+        context.broker(client::any_address(*data).value_or("")).topic_config(options.topic));
+    if (placement_of(config) == protocol::Placement::kRetired) set.perm |= protocol::kPermRead;
   }
   auto queues = client::readable_queues(options.topic, route);
   if (options.queue.empty()) return queues;
@@ -59,22 +58,18 @@ std::expected<std::vector<Change>, Failure> plan(Context& context, const ResetOp
   std::vector<Change> changes;
   for (const QueueAddress& queue : queues) {
     client::Broker broker = context.broker(queue.address);
-    const auto before = broker.consumer_offset(options.group, queue.queue);
-    if (!before) return fail(before.error());
-    const auto after = offset_of(broker, queue.queue, place);
-    if (!after) return fail(after.error());
+    const auto before = GANTRY_TRY(broker.consumer_offset(options.group, queue.queue));
+    const auto after = GANTRY_TRY(offset_of(broker, queue.queue, place));
     if (place.kind == Place::Kind::kOffset) {
-      const auto min = broker.min_offset(queue.queue);
-      if (!min) return fail(min.error());
-      const auto max = broker.max_offset(queue.queue);
-      if (!max) return fail(max.error());
-      if (*after < *min || *after > *max) {
+      const auto min = GANTRY_TRY(broker.min_offset(queue.queue));
+      const auto max = GANTRY_TRY(broker.max_offset(queue.queue));
+      if (after < min || after > max) {
         return fail(ExitCode::kFailed, Cause::kBadOffset,
                     fmt::format("queue {}:{} has offsets {} to {}, {} is outside",
-                                queue.queue.broker_name, queue.queue.queue_id, *min, *max, *after));
+                                queue.queue.broker_name, queue.queue.queue_id, min, max, after));
       }
     }
-    changes.push_back({queue, before->value_or(-1), *after});
+    changes.push_back({queue, before.value_or(-1), after});
   }
   return changes;
 }
@@ -104,8 +99,7 @@ Outcome apply_to_broker(Context& context, const ResetOptions& options, const std
     if (!done && done.error().code != ErrorCode::kNotFound) return fail(done.error());
     if (!done) {
       for (Change* written : changes) {
-        auto commit = broker.set_offset(options.group, written->at.queue, written->after);
-        if (!commit) return fail(commit.error());
+        GANTRY_TRY(broker.set_offset(options.group, written->at.queue, written->after));
       }
       return {};
     }
@@ -133,9 +127,7 @@ Outcome apply(Context& context, const ResetOptions& options, std::vector<Change>
   std::map<std::string, std::vector<Change*>> by_broker;
   for (Change& change : changes) by_broker[change.at.address].push_back(&change);
   for (const auto& [address, of_broker] : by_broker) {
-    if (auto done = apply_to_broker(context, options, address, of_broker, place); !done) {
-      return done;
-    }
+    GANTRY_TRY(apply_to_broker(context, options, address, of_broker, place));
   }
   return {};
 }
@@ -186,12 +178,11 @@ Outcome reset_offset(Context& context, const ResetOptions& options) {
   const auto queues = GANTRY_TRY(chosen_queues(context, route, options));
   auto changes = GANTRY_TRY(plan(context, options, queues, *place));
   if (!options.dry_run) {
-    auto agreed = confirm(
+    GANTRY_TRY(confirm(
         context, options.yes,
         fmt::format("Reset the offsets of group {} to {} in {} queue{} of topic {}?", options.group,
-                    options.to, changes.size(), changes.size() == 1 ? "" : "s", options.topic));
-    if (!agreed) return agreed;
-    if (auto done = apply(context, options, changes, *place); !done) return done;
+                    options.to, changes.size(), changes.size() == 1 ? "" : "s", options.topic)));
+    GANTRY_TRY(apply(context, options, changes, *place));
   }
   show(context, options, changes);
   return {};

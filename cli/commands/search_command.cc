@@ -138,9 +138,9 @@ Outcome search_messages(Context& context, const SearchOptions& options) {
   if (options.after.empty()) {
     note_unreadable_queues(route, state);
     if (state.notes.empty()) note_removed_queues(context, queues, state);
-    if (auto planned = plan_search(context, queues, query, state); !planned) return planned;
+    GANTRY_TRY(plan_search(context, queues, query, state));
   }
-  if (auto scanned = scan_ranges(context, queues, query, state); !scanned) return scanned;
+  GANTRY_TRY(scan_ranges(context, queues, query, state));
   std::ranges::stable_sort(
       state.matches, {}, [](const SearchMatch& match) { return match.message.store_timestamp_ms; });
   const std::string cursor = encode_search_cursor(state.ranges, options.identity());

@@ -163,14 +163,13 @@ Outcome plan_search(Context& context, const std::vector<client::QueueAddress>& q
     client::Broker broker = context.broker(address);
     const auto first = broker.min_offset(queue);
     if (!first) return fail(first.error());
-    const auto begin = query.from_ms ? first_offset_since(broker, queue, *query.from_ms) : first;
-    if (!begin) return fail(begin.error());
-    const auto end = query.to_ms && *query.to_ms < INT64_MAX
-                         ? first_offset_since(broker, queue, *query.to_ms + 1)
-                         : broker.max_offset(queue);
-    if (!end) return fail(end.error());
-    const std::int64_t next = std::max(*first, *begin);
-    if (next < *end) state.ranges.push_back({queue.broker_name, queue.queue_id, next, *end});
+    const auto begin =
+        GANTRY_TRY(query.from_ms ? first_offset_since(broker, queue, *query.from_ms) : first);
+    const auto end = GANTRY_TRY(query.to_ms && *query.to_ms < INT64_MAX
+                                    ? first_offset_since(broker, queue, *query.to_ms + 1)
+                                    : broker.max_offset(queue));
+    const std::int64_t next = std::max(*first, begin);
+    if (next < end) state.ranges.push_back({queue.broker_name, queue.queue_id, next, end});
     if (*first <= 0 || next > *first) continue;
     ++truncated;
     if (const auto oldest = broker.message_of_queue(queue, *first)) {

@@ -109,11 +109,10 @@ Outcome read_range(Context& context, client::Broker& broker, const protocol::Mes
   while (offset < end && !context.env.stop.stop_requested()) {
     constexpr std::int64_t kAtOnce = 32;
     const auto pulled =
-        broker.pull(queue, offset, static_cast<int>(std::min(kAtOnce, end - offset)));
-    if (!pulled) return fail(pulled.error());
-    for (const Message& record : pulled->messages) visit(record);
-    if (pulled->answer.next_offset <= offset) break;
-    offset = pulled->answer.next_offset;
+        GANTRY_TRY(broker.pull(queue, offset, static_cast<int>(std::min(kAtOnce, end - offset))));
+    for (const Message& record : pulled.messages) visit(record);
+    if (pulled.answer.next_offset <= offset) break;
+    offset = pulled.answer.next_offset;
   }
   return {};
 }
@@ -160,11 +159,10 @@ Result<PendingLevels> pending_levels(client::Broker& broker) {
 Outcome read_levels(Context& context, const TimerOptions& options, const BrokerNode& node,
                     Timers& timers) {
   client::Broker broker = context.broker(node.address);
-  const auto levels = pending_levels(broker);
-  if (!levels) return fail(levels.error());
-  if (levels->empty()) return {};
+  const auto levels = GANTRY_TRY(pending_levels(broker));
+  if (levels.empty()) return {};
   const std::vector<std::int64_t> delays = level_delays(context, broker);
-  for (const auto& [id, range] : *levels) {
+  for (const auto& [id, range] : levels) {
     // The queue of a level that is no longer configured cannot be pulled.
     const bool is_configured = id >= 0 && id < std::ssize(delays);
     const std::int64_t end =
@@ -178,9 +176,8 @@ Outcome read_levels(Context& context, const TimerOptions& options, const BrokerN
                              std::string(record.id()), std::string(record.tag()),
                              std::string(record.keys())});
     };
-    auto read = read_range(context, broker, {std::string(kScheduleTopic), node.name, id},
-                           range.first, end, add);
-    if (!read) return read;
+    GANTRY_TRY(read_range(context, broker, {std::string(kScheduleTopic), node.name, id},
+                          range.first, end, add));
   }
   return {};
 }
@@ -197,14 +194,12 @@ Outcome read_timers(Context& context, const TimerOptions& options, const BrokerN
     }
   }
   const protocol::MessageQueue queue{std::string(kTimerTopic), node.name, 0};
-  const auto begin = broker.min_offset(queue);
-  if (!begin) return fail(begin.error());
-  const auto end = broker.max_offset(queue);
-  if (!end) return fail(end.error());
+  const auto begin = GANTRY_TRY(broker.min_offset(queue));
+  const auto end = GANTRY_TRY(broker.max_offset(queue));
   Waiting waiting(node.name, context.env.clock.wall_ms());
-  const std::int64_t offset = std::max(*begin, *end - options.scan);
-  timers.unseen += offset - *begin;
-  auto read = read_range(context, broker, queue, offset, *end,
+  const std::int64_t offset = std::max(begin, end - options.scan);
+  timers.unseen += offset - begin;
+  auto read = read_range(context, broker, queue, offset, end,
                          [&](const Message& record) { waiting.add(record); });
   waiting.move_to(timers.next);
   return read;
@@ -237,8 +232,8 @@ Outcome list_timers(Context& context, const TimerOptions& options) {
   const auto masters = GANTRY_TRY(context.masters(options.brokers));
   Timers timers;
   for (const BrokerNode& node : masters) {
-    if (auto read = read_levels(context, options, node, timers); !read) return read;
-    if (auto read = read_timers(context, options, node, timers); !read) return read;
+    GANTRY_TRY(read_levels(context, options, node, timers));
+    GANTRY_TRY(read_timers(context, options, node, timers));
   }
   std::erase_if(timers.next, [&](const Timer& timer) {
     return !options.topic.empty() && timer.topic != options.topic;

@@ -117,18 +117,15 @@ std::expected<DescribedTopic, Failure> describe_topic(Context& context, const st
     const auto address = client::any_address(data);
     if (!address) continue;
     client::Broker broker = context.broker(*address);
-    auto config = broker.topic_config(topic);
-    if (!config) return fail(config.error());
+    auto config = GANTRY_TRY(broker.topic_config(topic));
     const std::int64_t id = data.broker_addrs.begin()->first;
     described.configs.push_back(
-        {BrokerNode{data.cluster, data.broker_name, id, *address}, std::move(*config)});
-    auto stats = broker.topic_stats(topic);
-    if (!stats) return fail(stats.error());
-    described.stats.offset_table.merge(stats->offset_table);
-    described.stats.topic_put_tps += stats->topic_put_tps;
-    auto groups = broker.groups_of_topic(topic);
-    if (!groups) return fail(groups.error());
-    described.groups.insert(groups->begin(), groups->end());
+        {BrokerNode{data.cluster, data.broker_name, id, *address}, std::move(config)});
+    auto stats = GANTRY_TRY(broker.topic_stats(topic));
+    described.stats.offset_table.merge(stats.offset_table);
+    described.stats.topic_put_tps += stats.topic_put_tps;
+    auto groups = GANTRY_TRY(broker.groups_of_topic(topic));
+    described.groups.insert(groups.begin(), groups.end());
   }
   for (const auto& [node, config] : described.configs) {
     const auto routed =
@@ -231,16 +228,11 @@ struct DeleteOptions {
 
 Outcome delete_topic(Context& context, const DeleteOptions& options) {
   GANTRY_TRY(context.route(options.topic));
-  if (auto agreed = confirm(context, options.yes,
-                            fmt::format("Delete topic {} with all its messages?", options.topic));
-      !agreed) {
-    return agreed;
-  }
+  GANTRY_TRY(confirm(context, options.yes,
+                     fmt::format("Delete topic {} with all its messages?", options.topic)));
   const auto masters = GANTRY_TRY(context.masters({options.cluster, {}}));
   for (const BrokerNode& node : masters) {
-    if (auto done = context.broker(node.address).delete_topic(options.topic); !done) {
-      return fail(done.error());
-    }
+    GANTRY_TRY(context.broker(node.address).delete_topic(options.topic));
   }
   const auto names = context.name_server();
   // A NameServer that does not know this user rejects this until the brokers withdraw the route.
@@ -260,15 +252,10 @@ Outcome delete_topic(Context& context, const DeleteOptions& options) {
 
 Outcome purge_topic(Context& context, const DeleteOptions& options) {
   const auto masters = GANTRY_TRY(context.masters_of(options.topic));
-  if (auto agreed = confirm(context, options.yes,
-                            fmt::format("Delete all messages of topic {}?", options.topic));
-      !agreed) {
-    return agreed;
-  }
+  GANTRY_TRY(confirm(context, options.yes,
+                     fmt::format("Delete all messages of topic {}?", options.topic)));
   for (const BrokerNode& node : masters) {
-    if (auto done = context.broker(node.address).purge_topic(options.topic); !done) {
-      return fail(done.error());
-    }
+    GANTRY_TRY(context.broker(node.address).purge_topic(options.topic));
   }
   if (context.options.json) {
     print_json(context, {{"topic", options.topic}, {"purged", true}});

@@ -92,7 +92,7 @@ Outcome place_topic(Context& context, const PlaceOptions& options) {
   if (wanted.empty()) return bad_usage("--brokers: expected names such as broker-a,broker-b");
   client::TopicPlacer placer(context.connections(), context.env.clock, {.settle = options.settle});
   std::vector<client::SetLeader> sets;
-  if (auto found = find_leaders(context, options.topic, sets); !found) return found;
+  GANTRY_TRY(find_leaders(context, options.topic, sets));
   if (const auto route = context.route(options.topic);
       route && !route->order_topic_conf.value_or("").empty()) {
     return fail(ExitCode::kFailed, Cause::kBadSettings,
@@ -102,7 +102,7 @@ Outcome place_topic(Context& context, const PlaceOptions& options) {
                             options.topic));
   }
   placer.read(sets);
-  if (auto allowed = check_placement(placer, options, wanted, sets); !allowed) return allowed;
+  GANTRY_TRY(check_placement(placer, options, wanted, sets));
   warn_of_light_queues(context, placer, options.topic, wanted);
 
   context.env.err
@@ -174,14 +174,13 @@ Json placement_json(const std::vector<client::PlacedPart>& parts) {
 Outcome catch_up_with_other_sets(Context& context, const std::string& topic,
                                  const std::string& set) {
   std::vector<client::SetLeader> sets;
-  if (auto found = find_leaders(context, topic, sets); !found) return found;
+  GANTRY_TRY(find_leaders(context, topic, sets));
   client::TopicPlacer placer(context.connections(), context.env.clock, {.copies_users = false});
   placer.read(sets);
   if (const std::string silent = placer.silent_set(topic); !silent.empty())
     return fail(ExitCode::kFailed, Cause::kPartlyDone, silent + " cannot be read");
   if (!placer.sets_in(topic, {Placement::kOpen}).contains(set)) return {};
-  if (const auto done = placer.catch_up(topic, set, client::StartAt::kFirstMessage); !done)
-    return fail(done.error());
+  GANTRY_TRY(placer.catch_up(topic, set, client::StartAt::kFirstMessage));
   return {};
 }
 

@@ -149,9 +149,8 @@ std::expected<std::vector<std::string>, Failure> store_settings(Context& context
     // Like Apache RocketMQ, a broker lets programs create a light message queue with any shape.
     const std::string& topic = set.after.topic_name;
     if (topic.starts_with(protocol::kLightPrefix) && set.changes()) {
-      const auto stored = context.broker(set.leader.address).topic_config(topic);
-      if (!stored) return fail(stored.error());
-      if (*stored == set.before)
+      const auto stored = GANTRY_TRY(context.broker(set.leader.address).topic_config(topic));
+      if (stored == set.before)
         return fail(ExitCode::kFailed, Cause::kBadSettings, topic + " has no settings of its own");
     }
     changed.push_back(set.leader.name);
@@ -242,9 +241,8 @@ Outcome update_topic(Context& context, const TopicOptions& options) {
   const std::vector<std::string> risks = warn_of_risks(context, sets);
   std::expected<std::vector<std::string>, Failure> changed;
   if (!options.dry_run) {
-    auto agreed = confirm(context, options.yes || risks.empty(),
-                          fmt::format("Change topic {} anyway?", options.topic));
-    if (!agreed) return agreed;
+    GANTRY_TRY(confirm(context, options.yes || risks.empty(),
+                       fmt::format("Change topic {} anyway?", options.topic)));
     changed = store_settings(context, sets, false);
     if (!changed) return std::unexpected(changed.error());
   }

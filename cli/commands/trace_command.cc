@@ -269,7 +269,7 @@ Outcome trace_message(Context& context, TraceOptions options) {
       options.trace_topic = std::exchange(options.topic, {});
   }
   TraceReport report;
-  if (auto asked = ask_for_history(context, options, report); !asked) return asked;
+  GANTRY_TRY(ask_for_history(context, options, report));
   ask_for_client_traces(context, options, report);
   if (report.messages.empty() && options.after.empty() && report.next.empty()) {
     std::set<std::string> ids;

@@ -24,9 +24,8 @@ Outcome list_users(Context& context) {
   const auto masters = GANTRY_TRY(context.masters());
   std::map<std::string, std::pair<UserInfo, int>> users;  // with the number of sets that have each
   for (const BrokerNode& node : masters) {
-    const auto found = context.broker(node.address).users();
-    if (!found) return fail(found.error());
-    for (const UserInfo& user : *found) {
+    const auto found = GANTRY_TRY(context.broker(node.address).users());
+    for (const UserInfo& user : found) {
       const auto known = users.try_emplace(user.username, user, 0).first;
       ++known->second.second;
     }
@@ -110,10 +109,7 @@ Outcome set_status(Context& context, const std::string& name, const std::string&
 }
 
 Outcome delete_user(Context& context, const std::string& name, bool yes) {
-  if (auto agreed = confirm(context, yes, fmt::format("Delete user {} with its rules?", name));
-      !agreed) {
-    return agreed;
-  }
+  GANTRY_TRY(confirm(context, yes, fmt::format("Delete user {} with its rules?", name)));
   const auto remove = [&](const BrokerNode& node) {
     return context.broker(node.address).delete_user(name);
   };

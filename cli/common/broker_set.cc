@@ -117,15 +117,14 @@ Result<SetState> BrokerSet::view_of_one() const {
 }
 
 std::expected<SetState, Failure> BrokerSet::view() const {
-  auto view = view_of_one();
-  if (!view) return fail(view.error());
-  for (const SetMember& member : view->members) {
+  auto view = GANTRY_TRY(view_of_one());
+  for (const SetMember& member : view.members) {
     if (!member.leader || member.http_address == http_address_ || !member.connected) continue;
     const auto text = ask_member(member.http_address, "/v1/members");
     if (!text) break;
     if (auto of_leader = membership_client::parse_set(*text)) return std::move(*of_leader);
   }
-  return std::move(*view);
+  return view;
 }
 
 std::expected<std::string, Failure> BrokerSet::ask(const std::string& method,

@@ -77,13 +77,12 @@ client::Broker Context::broker(const std::string& address) {
 std::expected<std::vector<BrokerNode>, Failure> Context::brokers() {
   const auto names = name_server();
   if (!names) return bad_usage(names.error().message);
-  const auto info = (*names)->cluster_info();
-  if (!info) return fail(info.error());
+  const auto info = GANTRY_TRY((*names)->cluster_info());
   std::vector<BrokerNode> nodes;
-  for (const auto& [cluster, members] : info->cluster_addr_table) {
+  for (const auto& [cluster, members] : info.cluster_addr_table) {
     for (const std::string& name : members) {
-      const auto data = info->broker_addr_table.find(name);
-      if (data == info->broker_addr_table.end()) continue;
+      const auto data = info.broker_addr_table.find(name);
+      if (data == info.broker_addr_table.end()) continue;
       for (const auto& [id, address] : data->second.broker_addrs) {
         nodes.push_back({cluster, name, id, address});
       }

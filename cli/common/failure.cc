@@ -32,9 +32,13 @@ ExitCode exit_code_of(ErrorCode code) {
   }
 }
 
+Failure::Failure(const Error& error)
+    : Failure(exit_code_of(error.code), cause_of(error), error.message, default_hint(error)) {}
+
 std::unexpected<Failure> fail(const Error& error, std::string hint) {
-  return std::unexpected(Failure{exit_code_of(error.code), cause_of(error), error.message,
-                                 hint.empty() ? default_hint(error) : std::move(hint)});
+  Failure failure(error);
+  if (!hint.empty()) failure.hint = std::move(hint);
+  return std::unexpected(std::move(failure));
 }
 
 std::unexpected<Failure> fail(ExitCode code, Cause cause, std::string message, std::string hint) {

@@ -21,6 +21,11 @@ enum class ExitCode : int {
 };
 
 struct Failure {
+  Failure(ExitCode exit_code, Cause why, std::string what, std::string next_step)
+      : code(exit_code), cause(why), message(std::move(what)), hint(std::move(next_step)) {}
+  // Uses the default hint for the error.
+  Failure(const Error& error);  // NOLINT: implicit, so that GANTRY_TRY converts
+
   ExitCode code;
   Cause cause;
   std::string message;

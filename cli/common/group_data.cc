@@ -21,9 +21,8 @@ std::expected<GroupMap, Failure> collect_groups(Context& context,
                                                 const std::vector<BrokerNode>& masters) {
   GroupMap groups;
   for (const BrokerNode& node : masters) {
-    auto configs = context.broker(node.address).groups();
-    if (!configs) return fail(configs.error());
-    for (auto& [name, config] : *configs) {
+    auto configs = GANTRY_TRY(context.broker(node.address).groups());
+    for (auto& [name, config] : configs) {
       GroupInfo& group = groups[name];
       if (group.brokers.empty()) group.config = std::move(config);
       group.brokers.push_back(node);
@@ -36,10 +35,9 @@ std::expected<GroupInfo, Failure> find_group(Context& context, std::string_view 
   const auto masters = GANTRY_TRY(context.masters());
   GroupInfo found;
   for (const BrokerNode& node : masters) {
-    auto config = context.broker(node.address).find_group(group);
-    if (!config) return fail(config.error());
-    if (!*config) continue;
-    if (found.brokers.empty()) found.config = std::move(**config);
+    auto config = GANTRY_TRY(context.broker(node.address).find_group(group));
+    if (!config) continue;
+    if (found.brokers.empty()) found.config = std::move(*config);
     found.brokers.push_back(node);
   }
   if (found.brokers.empty()) return group_not_found(group);

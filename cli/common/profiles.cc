@@ -123,9 +123,7 @@ std::expected<Profiles, Failure> load_profiles(const Environment& environment) {
   }
   const auto entries = config::load_entries(profiles.path);
   if (!entries) return bad_profile(entries.error().message);
-  for (const config::Entry& entry : *entries) {
-    GANTRY_TRY(add_profile_entry(profiles, entry));
-  }
+  for (const config::Entry& entry : *entries) GANTRY_TRY(add_profile_entry(profiles, entry));
   for (const auto& [name, profile] : profiles.by_name) {
     if (const auto addresses = client::parse_addresses(profile.namesrv); !addresses) {
       return bad_profile(
@@ -157,7 +155,7 @@ Outcome change_profiles(const Environment& environment,
     return profile_io_failed("lock", directory);
   }
   auto profiles = GANTRY_TRY(load_profiles(environment));
-  if (auto changed = change(profiles); !changed) return changed;
+  GANTRY_TRY(change(profiles));
   return save_profiles(profiles);
 }
 

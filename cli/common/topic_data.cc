@@ -17,13 +17,11 @@ std::expected<TopicMap, Failure> collect_topics(Context& context,
   std::set<std::string, std::less<>> system;
   for (const BrokerNode& node : masters) {
     client::Broker broker = context.broker(node.address);
-    auto configs = broker.topic_configs();
-    if (!configs) return fail(configs.error());
-    auto names = broker.system_topics();
-    if (!names) return fail(names.error());
-    system.insert(names->begin(), names->end());
+    auto configs = GANTRY_TRY(broker.topic_configs());
+    auto names = GANTRY_TRY(broker.system_topics());
+    system.insert(names.begin(), names.end());
     system.insert({node.cluster, node.name});
-    for (auto& [name, config] : *configs) {
+    for (auto& [name, config] : configs) {
       ListedTopic& topic = topics[name];
       if (topic.brokers.empty() || placement_of(topic.config) != protocol::Placement::kOpen)
         topic.config = config;

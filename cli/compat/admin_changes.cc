@@ -19,7 +19,7 @@ Outcome change_brokers(Context& context, AdminFlags& flags,
                        bool with_slaves = false) {
   const auto address = flags.take("-b", "--brokerAddr"),
              cluster = flags.take("-c", "--clusterName");
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   if (!address && !cluster) return bad_usage("-b (--brokerAddr) or -c (--clusterName) is required");
   std::string lines;
   const auto attempt = [&]() -> Outcome {
@@ -28,9 +28,8 @@ Outcome change_brokers(Context& context, AdminFlags& flags,
     lines.clear();
     for (const BrokerNode& node : nodes) {
       if (!address && (node.cluster != *cluster || !(node.master() || with_slaves))) continue;
-      const auto line = change(context.broker(node.address));
-      if (!line) return fail(line.error());
-      lines += printable(*line) + '\n';
+      const auto line = GANTRY_TRY(change(context.broker(node.address)));
+      lines += printable(line) + '\n';
     }
     if (!lines.empty()) return {};
     return fail(ExitCode::kUnreachable, Cause::kNotFound, "cluster " + *cluster + " has no broker");
@@ -103,10 +102,9 @@ Outcome admin_update_broker_config(Context& context, AdminFlags& flags) {
   bool with_slaves = false;
   flags.read("-a", "--updateAllBroker", with_slaves);
   const auto change = [&](client::Broker broker) -> Result<std::string> {
-    const auto remark = broker.update_configuration(properties);
-    if (!remark) return remark;
+    const auto remark = GANTRY_TRY(broker.update_configuration(properties));
     return fmt::format("update broker config success, {}{}", broker.address(),
-                       remark->empty() ? "" : " (" + *remark + ")");
+                       remark.empty() ? "" : " (" + remark + ")");
   };
   return change_brokers(context, flags, change, with_slaves);
 }

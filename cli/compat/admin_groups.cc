@@ -60,7 +60,7 @@ Outcome admin_consumer_progress(Context& context, AdminFlags& flags) {
   const auto group = flags.take("-g", "--groupName");
   const std::string topic = group ? flags.take("-t", "--topicName").value_or("") : "";
   const std::string cluster = flags.take("-c", "--cluster").value_or("");
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   const auto masters = GANTRY_TRY(context.masters({.cluster = cluster, .broker = {}}));
   if (!group) return print_all_groups(context, masters);
   GANTRY_TRY(find_group(context, *group));
@@ -72,7 +72,7 @@ Outcome admin_consumer_progress(Context& context, AdminFlags& flags) {
 Outcome admin_consumer_connection(Context& context, AdminFlags& flags) {
   const std::string group = flags.require("-g", "--consumerGroup");
   const auto address = flags.take("-b", "--brokerAddr");
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   const auto masters =
       GANTRY_TRY(address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.masters());
   for (const BrokerNode& node : masters) {
@@ -102,13 +102,12 @@ Outcome admin_consumer_connection(Context& context, AdminFlags& flags) {
 
 Outcome admin_consumer_config(Context& context, AdminFlags& flags) {
   const std::string name = flags.require("-g", "--groupName");
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   const auto known = GANTRY_TRY(find_group(context, name));
   for (const BrokerNode& node : known.brokers) {
-    const auto groups = context.broker(node.address).groups();
-    if (!groups) return fail(groups.error());
-    if (!groups->contains(name)) continue;
-    const protocol::SubscriptionGroupConfig& group = groups->at(name);
+    const auto groups = GANTRY_TRY(context.broker(node.address).groups());
+    if (!groups.contains(name)) continue;
+    const protocol::SubscriptionGroupConfig& group = groups.at(name);
     print_line(context,
                "============================={}:{}=============================", node.cluster,
                node.name);

@@ -32,10 +32,9 @@ std::expected<std::vector<BrokerNode>, Failure> chosen_brokers(Context& context,
 }
 
 Outcome print_properties(Context& context, const std::string& title, std::string_view properties) {
-  const auto entries = config::parse_properties(properties);
-  if (!entries) return fail(entries.error());
+  const auto entries = GANTRY_TRY(config::parse_properties(properties));
   print_line(context, "============{}============", title);
-  for (const config::Entry& entry : *entries)
+  for (const config::Entry& entry : entries)
     print_line(context, "{:<50}=  {}", entry.key, entry.value);
   return {};
 }
@@ -80,7 +79,7 @@ void print_totals(Context& context, const BrokerNode& node, const RuntimeInfo& i
 
 Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
   const auto cluster = flags.take("-c", "--clusterName");
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   const auto nodes = GANTRY_TRY(context.brokers());
   if (flags.has_switch()) {
     print_line(context, kTotalColumns, "#Cluster Name", "#Broker Name", "#InTotalYest",
@@ -107,10 +106,9 @@ Outcome admin_cluster_list(Context& context, AdminFlags& flags) {
 Outcome admin_broker_status(Context& context, AdminFlags& flags) {
   const auto nodes = GANTRY_TRY(chosen_brokers(context, flags));
   for (const BrokerNode& node : nodes) {
-    const auto info = context.broker(node.address).runtime_info();
-    if (!info) return fail(info.error());
+    const auto info = GANTRY_TRY(context.broker(node.address).runtime_info());
     const std::string prefix = node.name.empty() ? "" : fmt::format("{:<24} ", node.address);
-    for (const auto& [key, value] : *info) print_line(context, "{}{:<32}: {}", prefix, key, value);
+    for (const auto& [key, value] : info) print_line(context, "{}{:<32}: {}", prefix, key, value);
   }
   return {};
 }
@@ -118,27 +116,23 @@ Outcome admin_broker_status(Context& context, AdminFlags& flags) {
 Outcome admin_broker_config(Context& context, AdminFlags& flags) {
   const auto nodes = GANTRY_TRY(chosen_brokers(context, flags));
   for (const BrokerNode& node : nodes) {
-    const auto properties = context.broker(node.address).configuration();
-    if (!properties) return fail(properties.error());
+    const auto properties = GANTRY_TRY(context.broker(node.address).configuration());
     const char* const role = node.name.empty() ? "" : node.master() ? "Master: " : "Slave: ";
-    if (auto printed = print_properties(context, role + node.address, *properties); !printed)
-      return printed;
+    GANTRY_TRY(print_properties(context, role + node.address, properties));
     print_line(context, "");
   }
   return {};
 }
 
 Outcome admin_namesrv_config(Context& context, AdminFlags& flags) {
-  if (auto checked = flags.check(); !checked) return checked;
+  GANTRY_TRY(flags.check());
   const auto names = context.name_server();
   if (!names) return bad_usage(names.error().message);
   for (const std::string& address : (*names)->addresses()) {
-    const auto response = context.connections().call(
-        address, protocol::Command::request(to_int(protocol::RequestCode::kGetNamesrvConfig)));
-    if (!response) return fail(response.error());
-    if (auto good = client::require_success(*response, "NameServer " + address); !good)
-      return fail(good.error());
-    if (auto printed = print_properties(context, address, response->body); !printed) return printed;
+    const auto response = GANTRY_TRY(context.connections().call(
+        address, protocol::Command::request(to_int(protocol::RequestCode::kGetNamesrvConfig))));
+    GANTRY_TRY(client::require_success(response, "NameServer " + address));
+    GANTRY_TRY(print_properties(context, address, response.body));
   }
   return {};
 }

@@ -22,10 +22,9 @@ std::expected<std::vector<std::string>, Failure> all_topics(Context& context,
   GANTRY_TRY(flags.check());
   const auto names = context.name_server();
   if (!names) return bad_usage(names.error().message);
-  auto topics = (*names)->topics();
-  if (!topics) return fail(topics.error());
-  std::ranges::sort(*topics);
-  return *std::move(topics);
+  auto topics = GANTRY_TRY((*names)->topics());
+  std::ranges::sort(topics);
+  return topics;
 }
 
 bool belongs_to_a_group(std::string_view topic) {
@@ -55,9 +54,8 @@ std::expected<TopicUse, Failure> use_of(Context& context, const std::string& top
   if (!masters) return std::unexpected(masters.error());
   TopicUse use{*std::move(masters), {}};
   for (const BrokerNode& node : use.masters) {
-    const auto groups = context.broker(node.address).groups_of_topic(topic);
-    if (!groups) return fail(groups.error());
-    use.groups.insert(groups->begin(), groups->end());
+    const auto groups = GANTRY_TRY(context.broker(node.address).groups_of_topic(topic));
+    use.groups.insert(groups.begin(), groups.end());
   }
   return use;
 }
@@ -169,10 +167,9 @@ Outcome admin_topic_status(Context& context, AdminFlags& flags) {
   const auto masters = GANTRY_TRY(context.masters_of(routed));
   protocol::TopicStatsTable all;
   for (const BrokerNode& node : masters) {
-    auto stats = context.broker(node.address).topic_stats(topic);
-    if (!stats) return fail(stats.error());
-    all.offset_table.merge(stats->offset_table);
-    all.topic_put_tps += stats->topic_put_tps;
+    auto stats = GANTRY_TRY(context.broker(node.address).topic_stats(topic));
+    all.offset_table.merge(stats.offset_table);
+    all.topic_put_tps += stats.topic_put_tps;
   }
   print_line(context, "{:<32}  {:<4}  {:<20}  {:<20}    {}", "#Broker Name", "#QID", "#Min Offset",
              "#Max Offset", "#Last Updated");

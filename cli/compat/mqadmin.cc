@@ -40,10 +40,9 @@ constexpr auto kAdminCommands = std::to_array<AdminCommand>({
 Outcome read_tools_file(Context& context) {
   const std::string path = process::proxy_conf_path("tools.yml");
   if (std::error_code error; context.options.user.empty() && std::filesystem::exists(path, error)) {
-    const auto settings = process::read_properties_file(path);
-    if (!settings) return fail(settings.error());
-    context.options.user = process::value_of(*settings, "accessKey");
-    context.options.password = process::value_of(*settings, "secretKey");
+    const auto settings = GANTRY_TRY(process::read_properties_file(path));
+    context.options.user = process::value_of(settings, "accessKey");
+    context.options.password = process::value_of(settings, "secretKey");
   }
   return context.read_security();
 }
@@ -63,7 +62,7 @@ Outcome run_mqadmin(Context& context, const std::vector<std::string>& arguments)
     if (!equal_ignoring_case(name, command.name)) continue;
     AdminFlags flags(arguments, command.switches);
     context.options.namesrv = flags.take("-n", "--namesrvAddr").value_or(context.options.namesrv);
-    if (auto read = read_tools_file(context); !read) return read;
+    GANTRY_TRY(read_tools_file(context));
     return command.run(context, flags);
   }
   return bad_usage(

@@ -150,10 +150,8 @@ Outcome apply_proxy_options(Context& context, const process::ExternalSettings& p
     if (!value_of(proxy, key).empty()) options.namesrv = value_of(proxy, key);
   }
   constexpr std::string_view kKey = "innerClientAuthenticationCredentials";
-  const auto user = access::read_credentials(kKey, value_of(proxy, kKey));
-  if (!user) return fail(user.error());
-  if (!user->empty())
-    std::tie(options.user, options.password) = std::tie(user->user, user->password);
+  const auto user = GANTRY_TRY(access::read_credentials(kKey, value_of(proxy, kKey)));
+  if (!user.empty()) std::tie(options.user, options.password) = std::tie(user.user, user.password);
   if (is_true(value_of(proxy, "tlsEnable")) && options.tls.empty()) {
     const std::string trusted = value_of(proxy, "tlsClientTrustCertPath");
     options.tls = trusted.empty() ? "system" : trusted;
@@ -166,12 +164,11 @@ Outcome apply_proxy_options(Context& context, const process::ExternalSettings& p
 Outcome run_mqproxy(Context& context, const std::vector<std::string>& arguments) {
   const auto proxy = read_proxy_settings(arguments);
   if (!proxy) return fail(ExitCode::kUsage, Cause::kBadConfiguration, proxy.error().message);
-  if (auto applied = apply_proxy_options(context, *proxy); !applied) return applied;
-  const auto names = context.name_server();
-  if (!names) return fail(names.error());
+  GANTRY_TRY(apply_proxy_options(context, *proxy));
+  const auto names = GANTRY_TRY(context.name_server());
   process::raise_open_files_limit();
   auto started =
-      forward_setting(*proxy, "remotingListenPort", [all = (*names)->addresses()] { return all; });
+      forward_setting(*proxy, "remotingListenPort", [all = names->addresses()] { return all; });
   if (started && std::ranges::count(arguments, "--enable-proxy") == 0) {
     if (equal_ignoring_case(value_of(*proxy, "proxyMode"), "local")) {
       return bad_usage("proxyMode is local; run mqbroker --enable-proxy instead");

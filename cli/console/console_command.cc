@@ -58,7 +58,7 @@ Outcome serve_console(Context& context, const ConsoleArguments& arguments) {
     // Visitors must not act as the user of the environment or the profile.
     context.options.user.clear();
     context.options.password.clear();
-    if (auto read = context.read_security(); !read) return read;
+    GANTRY_TRY(context.read_security());
   }
   // A service may start before the NameServers do.
   if (const auto brokers = context.brokers();

@@ -156,7 +156,7 @@ Outcome prepare_topic(Context& context, const std::string& address, const char* 
   protocol::TopicConfig config;
   config.topic_name = topic;
   config.read_queue_nums = config.write_queue_nums = kQueues;
-  if (const auto made = broker.update_topic(config, ""); !made) return fail(made.error());
+  GANTRY_TRY(broker.update_topic(config, ""));
   wait_until(context.env.stop, std::chrono::seconds(10), kTick,
              [&] { return context.route(topic).has_value(); });
   return {};
@@ -165,10 +165,9 @@ Outcome prepare_topic(Context& context, const std::string& address, const char* 
 }  // namespace
 
 Outcome run_demo_shop(Context& context, const std::string& broker) {
-  const auto names = context.name_server();
-  if (!names) return fail(names.error());
+  const auto names = GANTRY_TRY(context.name_server());
   for (const char* topic : {kTopic, kReminderTopic, kCatalogTopic, DemoPayments::kTopic}) {
-    if (auto prepared = prepare_topic(context, broker, topic); !prepared) return prepared;
+    GANTRY_TRY(prepare_topic(context, broker, topic));
   }
   const auto limited =
       context.broker(broker).set_quota({"group", kThrottledGroup, {{"receiveRate", 5}}});
@@ -189,7 +188,7 @@ Outcome run_demo_shop(Context& context, const std::string& broker) {
            "  gantry topic update demo-orders --permission w --yes\n"
         << std::flush;
   }
-  Shop shop(context, **names, broker);
+  Shop shop(context, *names, broker);
   shop.fill_first_log_file();
   for (std::int64_t tick = 0;
        sleep_until(context.env.stop, std::chrono::steady_clock::now() + kTick); ++tick) {

@@ -106,12 +106,10 @@ using MigrationStep = Result<void> (*)(Migration&);
 Outcome run_step(Context& context, const MigrationOptions& options, MigrationStep step) {
   if (options.keeps_order && options.allows_reordering)
     return bad_usage("choose either --keep-order or --allow-reordering");
-  auto migration = Migration::read(context, options);
-  if (!migration) return fail(migration.error());
+  auto migration = GANTRY_TRY(Migration::read(context, options));
   const bool copies = step != show_migration && step != retire_sources;
-  if (const auto known = check_ignored_names(*migration, copies); !known)
-    return fail(known.error());
-  if (const auto done = step(*migration); !done) return fail(done.error());
+  GANTRY_TRY(check_ignored_names(migration, copies));
+  GANTRY_TRY(step(migration));
   return {};
 }
 

@@ -25,7 +25,7 @@ Outcome Mirror::refresh() {
   auto targets = GANTRY_TRY(clusters_.target.masters());
   sources_ = std::move(sources);
   targets_ = std::move(targets);
-  if (auto noted = note_leaderless_sources(); !noted) return noted;
+  GANTRY_TRY(note_leaderless_sources());
   auto plans = make_plans();
   if (!plans) return std::unexpected(plans.error());
   const std::size_t inspected = inspected_.size();
@@ -124,9 +124,8 @@ Outcome Mirror::add_group_topics(const TopicMap& all, TopicMap& chosen) const {
       const auto source = inspected_.find(from.address);
       if (!choice_.with_retries && (source == inspected_.end() || !source->second.hides_pops))
         continue;
-      const auto groups = clusters_.source.broker(from.address).groups_of_topic(name);
-      if (!groups) return fail(groups.error());
-      for (const std::string& group : *groups) {
+      const auto groups = GANTRY_TRY(clusters_.source.broker(from.address).groups_of_topic(name));
+      for (const std::string& group : groups) {
         std::vector its_topics{protocol::pop_retry_topic(group, name),
                                protocol::pop_retry_topic_v2(group, name)};
         if (choice_.with_retries)
@@ -182,7 +181,7 @@ Outcome Mirror::create_groups() {
 Outcome Mirror::copy_groups() {
   // RocketMQ moves a message to its retry topic some time after its lease has ended.
   constexpr std::int64_t kReviveMs = 60'000;
-  if (auto created = create_groups(); !created) return created;
+  GANTRY_TRY(create_groups());
   for_each([](TopicMirror& mirror) { return mirror.read_offsets(); });
   const std::int64_t now_ms = clusters_.source.env.clock.wall_ms();
   std::map<std::string, Result<void>> updates;

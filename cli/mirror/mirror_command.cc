@@ -126,9 +126,9 @@ void follow(Context& context, Mirror& mirror) {
 Outcome run_mirror(Context& context, const MirrorOptions& options) {
   auto choice = GANTRY_TRY(choice_of(options));
   Context source(context.env);
-  if (auto connected = connect_source(source, context, options.from); !connected) return connected;
+  GANTRY_TRY(connect_source(source, context, options.from));
   Mirror mirror({source, context, options.skipped}, std::move(choice));
-  if (auto refreshed = mirror.refresh(); !refreshed) return refreshed;
+  GANTRY_TRY(mirror.refresh());
   if (mirror.topics() == 0) {
     return fail(ExitCode::kNotFound, Cause::kNoTopic,
                 fmt::format("no topic of the source matches '{}'", options.topics),

@@ -149,9 +149,8 @@ Result<std::optional<QueueMirror::Mark>> QueueMirror::last_mark(std::int64_t beg
             fmt::format("{} of the target does not serve offset {}", name_of(to()), at));
       }
       for (const client::Message& message : pulled.messages) {
-        auto mark = mark_of(message);
-        if (!mark) return mark;
-        if (*mark) last = *mark;
+        auto mark = GANTRY_TRY(mark_of(message));
+        if (mark) last = mark;
       }
       at = pulled.answer.next_offset;
     }
@@ -248,9 +247,8 @@ Result<std::int64_t> QueueMirror::translate(std::int64_t source_offset) {
   GANTRY_TRY(find_place());
   if (source_offset >= next_ && target_end_ == copies_) return copies_;
   client::Broker target = clusters_.target.broker(to_.address);
-  const auto begin = target.min_offset(to());
-  if (!begin) return begin;
-  std::int64_t low = *begin, high = copies_;
+  const auto begin = GANTRY_TRY(target.min_offset(to()));
+  std::int64_t low = begin, high = copies_;
   while (low < high) {
     const std::int64_t middle = low + (high - low) / 2;
     const auto message = GANTRY_TRY(target.message_of_queue(to(), middle));

@@ -94,9 +94,8 @@ Result<std::int64_t> TopicMirror::copy_some() {
   std::int64_t total = 0;
   for (Queue& queue : queues_) {
     if (queue.mirror.has_reached(queue.source_end)) continue;
-    auto copied = queue.mirror.copy_some(queue.source_end);
-    if (!copied) return copied;
-    total += *copied;
+    auto copied = GANTRY_TRY(queue.mirror.copy_some(queue.source_end));
+    total += copied;
   }
   return total;
 }

@@ -153,7 +153,7 @@ std::expected<Json, Failure> export_surplus(Context& context,
     }
     exported.push_back(std::move(one));
   }
-  if (const auto committed = file.commit(); !committed) return fail(committed.error());
+  GANTRY_TRY(file.commit());
   warn_of_surplus_doubts(context, exported);
   return report_export(context, exported, file.path());
 }

@@ -91,10 +91,9 @@ std::expected<std::string, Failure> find_dledger_directory(io::FileSystem& files
                                                            const ConvertOptions& options) {
   if (!options.log.empty() && !names_log_files(files, options))
     return options.log.substr(0, options.log.find_last_not_of('/') + 1);
-  const auto entries = files.list(options.source);
-  if (!entries) return fail(entries.error());
+  const auto entries = GANTRY_TRY(files.list(options.source));
   std::vector<std::string> found;
-  for (const io::DirectoryEntry& entry : *entries) {
+  for (const io::DirectoryEntry& entry : entries) {
     if (entry.is_directory && entry.name.starts_with("dledger-"))
       found.push_back(options.source + '/' + entry.name);
   }
@@ -156,7 +155,7 @@ void report_conversion(Context& context, const ConvertOptions& options, const Dl
 
 Outcome convert_store(Context& context, const ConvertOptions& options) {
   io::FileSystem& files = io::posix_file_system();
-  if (auto checked = check_paths(options); !checked) return checked;
+  GANTRY_TRY(check_paths(options));
   const auto source_lock = GANTRY_TRY(lock_if_used(files, options.source));
   const auto target_lock = GANTRY_TRY(lock_if_used(files, options.target));
   MigrationFindings findings = check_store(files, options.source);

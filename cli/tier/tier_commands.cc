@@ -61,37 +61,36 @@ Outcome show_tier_status(Context& context, const TierOptions& options) {
   Json sets = Json::array();
   std::string notes, errors;
   for (const BrokerNode& leader : leaders) {
-    const auto s = context.broker(leader.address).tier_status();
-    if (!s) return fail(s.error());
-    const std::string state = !s->enabled ? "off" : s->error.empty() ? "ok" : "failing";
+    const auto s = GANTRY_TRY(context.broker(leader.address).tier_status());
+    const std::string state = !s.enabled ? "off" : s.error.empty() ? "ok" : "failing";
     Json stranded = Json::array();
-    for (const auto& [lineage, manifest, made_ms] : s->stranded_points)
+    for (const auto& [lineage, manifest, made_ms] : s.stranded_points)
       stranded.push_back({{"lineage", lineage}, {"manifest", manifest}, {"madeMs", made_ms}});
     sets.push_back({{"broker", leader.name},
                     {"state", state},
-                    {"error", s->error},
-                    {"repairs", s->repairs},
-                    {"place", s->place},
-                    {"lineage", s->lineage},
-                    {"localBytes", s->local_bytes},
-                    {"pendingBytes", s->pending_bytes},
-                    {"offloadedEnd", s->offloaded_end},
-                    {"storedBytes", s->stored_bytes},
-                    {"segments", s->segment_count},
-                    {"garbage", s->garbage_count},
-                    {"oldestMs", s->oldest_ms},
-                    {"recoveryPointMs", s->recovery_point_ms},
-                    {"recoveryAgeMs", s->recovery_age_ms},
-                    {"recoveryOverdue", s->recovery_overdue},
-                    {"stagedSegments", s->staged_count},
+                    {"error", s.error},
+                    {"repairs", s.repairs},
+                    {"place", s.place},
+                    {"lineage", s.lineage},
+                    {"localBytes", s.local_bytes},
+                    {"pendingBytes", s.pending_bytes},
+                    {"offloadedEnd", s.offloaded_end},
+                    {"storedBytes", s.stored_bytes},
+                    {"segments", s.segment_count},
+                    {"garbage", s.garbage_count},
+                    {"oldestMs", s.oldest_ms},
+                    {"recoveryPointMs", s.recovery_point_ms},
+                    {"recoveryAgeMs", s.recovery_age_ms},
+                    {"recoveryOverdue", s.recovery_overdue},
+                    {"stagedSegments", s.staged_count},
                     {"strandedPoints", stranded},
-                    {"ownership", s->ownership}});
-    table.add({leader.name, state, tier_size(s->local_bytes), tier_size(s->pending_bytes),
-               tier_size(s->stored_bytes), std::to_string(s->segment_count),
-               format_time(s->oldest_ms), format_time(s->recovery_point_ms)});
-    for (const std::string& note : tier_notes(*s))
+                    {"ownership", s.ownership}});
+    table.add({leader.name, state, tier_size(s.local_bytes), tier_size(s.pending_bytes),
+               tier_size(s.stored_bytes), std::to_string(s.segment_count), format_time(s.oldest_ms),
+               format_time(s.recovery_point_ms)});
+    for (const std::string& note : tier_notes(s))
       notes += printable(leader.name + ": " + note) + ".\n";
-    if (!s->error.empty()) errors += '\n' + printable(leader.name + ": " + s->error) + '\n';
+    if (!s.error.empty()) errors += '\n' + printable(leader.name + ": " + s.error) + '\n';
   }
   if (context.options.json) {
     print_json(context, {{"brokerSets", sets}});
@@ -136,16 +135,15 @@ Outcome run_tier_check(Context& context, const TierOptions& options) {
   std::size_t damaged = 0;
   for (const BrokerNode& leader : leaders) {
     client::Broker broker = context.broker(leader.address);
-    const auto status = broker.tier_status();
-    if (!status) return fail(status.error());
-    if (!status->enabled) {
+    const auto status = GANTRY_TRY(broker.tier_status());
+    if (!status.enabled) {
       context.warn(leader.name + " has no tiered storage");
       continue;
     }
-    if (options.place.empty() && status->place.empty())
+    if (options.place.empty() && status.place.empty())
       return bad_usage(leader.address + " has no tierPlace: set it, or give --place");
     const auto bucket =
-        bucket::open_bucket(options.place.empty() ? status->place : options.place, leader.name,
+        bucket::open_bucket(options.place.empty() ? status.place : options.place, leader.name,
                             {.variables = context.env.variable, .pause = pause_of(context)});
     if (!bucket) return bad_usage(bucket.error().message);
     const auto check = check_tier(broker, **bucket, options.reads);
@@ -163,10 +161,7 @@ Outcome run_tier_drop(Context& context, const TierOptions& options) {
     return bad_usage("dropping a segment loses its messages, and needs --broker and --accept-loss");
   }
   const auto leaders = GANTRY_TRY(context.masters(options.sets));
-  if (const auto done = context.broker(leaders.front().address).drop_segment(options.upload);
-      !done) {
-    return fail(done.error());
-  }
+  GANTRY_TRY(context.broker(leaders.front().address).drop_segment(options.upload));
   context.env.out << (context.options.json
                           ? to_line({{"segment", options.upload}, {"dropped", true}})
                           : "The segment is dropped.")
@@ -180,9 +175,7 @@ Outcome run_skip_corrupt(Context& context, const TierOptions& options) {
         "skipping corrupt records loses their messages, and needs --broker and --accept-loss");
   }
   const auto leaders = GANTRY_TRY(context.masters(options.sets));
-  if (const auto done = context.broker(leaders.front().address).skip_corrupt(); !done) {
-    return fail(done.error());
-  }
+  GANTRY_TRY(context.broker(leaders.front().address).skip_corrupt());
   context.env.out << (context.options.json
                           ? to_line({{"broker", options.sets.broker}, {"skipped", true}})
                           : "Uploads, consumers and timers skip the records of which no member has "

@@ -57,9 +57,9 @@ Json page_json(const TopPage& page) {
 Outcome show_once(Context& context, const TopOptions& options) {
   constexpr milliseconds kAsLongAsItTakes = std::chrono::hours(1);
   TopData data(context);
-  if (auto first = data.refresh(kAsLongAsItTakes); !first) return first;
+  GANTRY_TRY(data.refresh(kAsLongAsItTakes));
   sleep_until(context.env.stop, steady_clock::now() + options.interval());
-  if (auto second = data.refresh(kAsLongAsItTakes); !second) return second;
+  GANTRY_TRY(data.refresh(kAsLongAsItTakes));
   const TopPage page = page_of(data, TopOrder::kNumbers);
   if (context.options.json) {
     print_json(context, page_json(page));
@@ -80,7 +80,7 @@ Outcome show_once(Context& context, const TopOptions& options) {
 // A briefly unreachable broker or NameServer is shown as a remark and does not end the command.
 Outcome show_live(Context& context, const TopOptions& options) {
   TopData data(context);
-  if (auto first = data.refresh(options.interval()); !first) return first;
+  GANTRY_TRY(data.refresh(options.interval()));
   const auto screen = context.env.open_screen();
   TopOrder order = TopOrder::kNumbers;
   std::string remark;

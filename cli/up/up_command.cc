@@ -213,7 +213,7 @@ Outcome up(Context& context, UpOptions options) {
     return fail(ExitCode::kUsage, Cause::kBadConfiguration, followed.error().message);
   }
   const auto lock = GANTRY_TRY(lock_data(options));
-  if (auto ready = prepare(options); !ready) return ready;
+  GANTRY_TRY(prepare(options));
   options.settings =
       merged(prepare_demo_settings(options.data, options.demo, options.settings), options.settings);
   auto names = namesrv_config(options);

@@ -39,14 +39,13 @@ Result<Page> Broker::ask_pages(protocol::RequestCode code, std::string_view sequ
                          .with(std::string(limit_field), kPageMax);
       if (!version.empty()) request.with("dataVersion", version);
       auto answer = GANTRY_TRY(ask(std::move(request)));
-      auto page = Page::from_json(answer.body);
-      if (!page) return page;
-      const std::string page_version = page->data_version.to_json();
+      auto page = GANTRY_TRY(Page::from_json(answer.body));
+      const std::string page_version = page.data_version.to_json();
       changed = sequence > 0 && page_version != version;
       if (changed) break;
       version = page_version;
       const auto total = int_field(answer, total_field, who_);
-      const std::size_t added = merge(all, std::move(*page));
+      const std::size_t added = merge(all, std::move(page));
       sequence += static_cast<std::int64_t>(added);
       if (!total || added == 0 || sequence >= *total) return all;
     }

@@ -205,9 +205,7 @@ Result<bool> store_start_offsets(Connections& connections, SetTables& target,
   for (std::int32_t id = 0; id < target.topics.at(topic).read_queue_nums; ++id) {
     for (const std::string& group : groups) {
       if (target.offset_of(topic, group, id) >= 0) continue;
-      if (!queues) {
-        queues = GANTRY_TRY(read_queue_ends(connections, target, topic));
-      }
+      if (!queues) queues = GANTRY_TRY(read_queue_ends(connections, target, topic));
       const auto offset = start_in(target, topic, id, (*queues)[id], start);
       if (!offset) continue;
       GANTRY_TRY(

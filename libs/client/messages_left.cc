@@ -157,9 +157,8 @@ Result<Reasons> messages_left(Connections& connections, const SetTables& set, Se
   const auto open = GANTRY_TRY(open_transactions(leader, {.topic = topic, .count_max = 1}));
   if (open.total > 0) left.push_back(fmt::format("{} transactions are open", open.total));
   GANTRY_TRY(add_timers(leader, topic, left));
-  const auto unconsumed = unconsumed_messages(connections, set, sets, topic);
-  if (!unconsumed) return unconsumed;
-  left.insert(left.end(), unconsumed->begin(), unconsumed->end());
+  const auto unconsumed = GANTRY_TRY(unconsumed_messages(connections, set, sets, topic));
+  left.insert(left.end(), unconsumed.begin(), unconsumed.end());
   if (left.empty()) GANTRY_TRY(add_broadcast_lag(connections, set, topic, left));
   return left;
 }

@@ -150,9 +150,8 @@ Result<std::string> property_text(const OutgoingMessage& message, std::string_vi
   GANTRY_TRY(append(text, protocol::property::kUniqKey, unique_id));
   GANTRY_TRY(append(text, protocol::property::kWait, "true"));
   if (!message.tag.empty()) GANTRY_TRY(append(text, protocol::property::kTags, message.tag));
-  auto keys = joined_keys(message.keys);
-  if (!keys) return keys;
-  if (!keys->empty()) GANTRY_TRY(append(text, protocol::property::kKeys, *keys));
+  auto keys = GANTRY_TRY(joined_keys(message.keys));
+  if (!keys.empty()) GANTRY_TRY(append(text, protocol::property::kKeys, keys));
   if (!message.sharding_key.empty())
     GANTRY_TRY(append(text, protocol::property::kShardingKey, message.sharding_key));
   if (!message.group.name.empty())

@@ -18,11 +18,9 @@ constexpr auto kMetricsRows = std::to_array<Binding<BrokerConfig>>({
                                           .enum_values = kMetricsExporters}),
     row<&BrokerConfig::metrics_label>(
         {.key = "metricsLabel",
-         .type = OptionType::kString,
          .description = "Labels for every series of `/metrics`, as `name:value,name:value`."}),
     row<&BrokerConfig::metrics_prom_host>(
         {.key = "metricsPromExporterHost",
-         .type = OptionType::kString,
          .description = "Bind address of metricsPromExporterPort.",
          .default_note = "as httpAddress"}),
     row<&BrokerConfig::metrics_prom_port>(
@@ -32,13 +30,11 @@ constexpr auto kMetricsRows = std::to_array<Binding<BrokerConfig>>({
          .min = 1,
          .max = 65535}),
     row<&BrokerConfig::metrics_otlp_target>({.key = "metricsGrpcExporterTarget",
-                                             .type = OptionType::kString,
                                              .description =
                                                  "OTLP collector: `http://host:port`, or with TLS, "
                                                  "`https://host:port` or `host:port`."}),
     row<&BrokerConfig::metrics_otlp_header>(
         {.key = "metricsGrpcExporterHeader",
-         .type = OptionType::kString,
          .description = "Headers of OTLP requests, as `name:value,name:value`.",
          .secret = true}),
     row<&BrokerConfig::metrics_otlp_interval_ms>({.key = "metricGrpcExporterIntervalInMills",

@@ -27,29 +27,24 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     // Identity and network.
     row<&B::broker_name>(
         {.key = "brokerName",
-         .type = OptionType::kString,
          .description = "Name of the broker set. Brokers with the same name are replicas. A single "
                         "broker can be renamed [at run time](#changes-at-run-time).",
          .default_note = "the host name"}),
-    row<&B::broker_cluster_name>(
-        {.key = "brokerClusterName", .type = OptionType::kString, .description = "Cluster name."}),
+    row<&B::broker_cluster_name>({.key = "brokerClusterName", .description = "Cluster name."}),
     row<&B::broker_id>(
         {.key = "brokerId",
          .type = OptionType::kLong,
          .description = "Ignored. The broker set assigns the ids, and its leader registers as 0.",
          .min = 0}),
     row<&B::broker_ip1>({.key = "brokerIP1",
-                         .type = OptionType::kString,
                          .description = "Address advertised to clients through the NameServers. A "
                                         "change by `updateBrokerConfig` is advertised at once.",
                          .default_note = "the first IPv4 address of the host"}),
     row<&B::broker_ip2>({.key = "brokerIP2",
-                         .type = OptionType::kString,
                          .description = "RocketMQ's replication address. Only shown to tools.",
                          .default_note = "as brokerIP1"}),
-    row<&B::bind_address>({.key = "bindAddress",
-                           .type = OptionType::kString,
-                           .description = "Bind address of the remoting listeners."}),
+    row<&B::bind_address>(
+        {.key = "bindAddress", .description = "Bind address of the remoting listeners."}),
     row<&B::listen_port>(
         {.key = "listenPort",
          .type = OptionType::kInt,
@@ -122,13 +117,11 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .gantry_only = true}),
     row<&B::raft_advertised_address>(
         {.key = "raftAdvertisedAddress",
-         .type = OptionType::kString,
          .description = "Raft address (`host:port`) advertised to the other members.",
          .default_note = "brokerIP1 and raftListenPort",
          .gantry_only = true}),
     row<&B::raft_secret_file>(
         {.key = "raftSecretFile",
-         .type = OptionType::kString,
          .description = "File with the shared secret that authenticates members: one line of at "
                         "least 16 characters.",
          .default_note = "none: any peer that knows a member's uuid is accepted",
@@ -150,7 +143,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .gantry_only = true}),
     row<&B::leader_advertised_address>(
         {.key = "leaderAdvertisedAddress",
-         .type = OptionType::kString,
          .description = "`host:port` that the leader registers instead of its own address, such as "
                         "a Kubernetes Service.",
          .gantry_only = true}),
@@ -167,7 +159,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .gantry_only = true}),
     row<&B::leader_external_address>(
         {.key = "leaderExternalAddress",
-         .type = OptionType::kString,
          .description = "The leader's `host:port` for external clients (NAT, Docker, Kubernetes). "
                         "NameServers return it on `externalListenPort`.",
          .change = Change::kLive,
@@ -190,11 +181,9 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .description = "Without namesrvAddr, fetch it from `http://DOMAIN/rocketmq/SUBGROUP`."}),
     row<&B::address_server_domain>(
         {.key = "rmqAddressServerDomain",
-         .type = OptionType::kString,
          .description = "Host of the address server, with `:port` unless that is 8080.",
          .gantry_only = true}),
     row<&B::address_server_sub_group>({.key = "rmqAddressServerSubGroup",
-                                       .type = OptionType::kString,
                                        .description = "Last part of the address server's path.",
                                        .gantry_only = true}),
     row<&B::fetch_namesrv_addr_interval_ms>(
@@ -225,12 +214,10 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .gantry_only = true}),
     row<&B::tls_client_trust_cert_path>(
         {.key = "tlsClientTrustCertPath",
-         .type = OptionType::kString,
          .description = "PEM file with the CA certificates for those connections.",
          .default_note = "the system's CAs",
          .gantry_only = true}),
     row<&B::tls_client_server_name>({.key = "tlsClientServerName",
-                                     .type = OptionType::kString,
                                      .description = "DNS name that those servers' certificates "
                                                     "must contain. Required with the system's CAs.",
                                      .default_note = "none: any name",
@@ -244,7 +231,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
          .enum_values = kTlsServerModes,
          .gantry_only = true}),
     row<&B::raft_tls_name>({.key = "raftTlsName",
-                            .type = OptionType::kString,
                             .description = "DNS name that identifies the certificates of this "
                                            "broker set. No other certificate should contain it.",
                             .default_note = "brokerName",
@@ -252,7 +238,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     // A standby site.
     row<&B::site_name>(
         {.key = "siteName",
-         .type = OptionType::kString,
          .description =
              "Name of this site, if the cluster has a [standby](../operations/standby.md).",
          .gantry_only = true}),
@@ -276,20 +261,17 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                            .max = 7,
                            .gantry_only = true}),
     row<&B::site_credentials>({.key = "siteCredentials",
-                               .type = OptionType::kString,
                                .description = "Credentials of the link, the same at both sites, in "
                                               "the format of initAuthenticationUser.",
                                .gantry_only = true,
                                .secret = true}),
     row<&B::site_trust_cert_path>(
         {.key = "siteTrustCertPath",
-         .type = OptionType::kString,
          .description = "PEM file with the authority of the other site's certificates.",
          .default_note = "tlsClientTrustCertPath",
          .gantry_only = true}),
     row<&B::site_server_name>(
         {.key = "siteServerName",
-         .type = OptionType::kString,
          .description = "DNS name that the other site's certificates must contain. Set it if the "
                         "authority also signs other certificates.",
          .gantry_only = true}),
@@ -311,26 +293,22 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                                 .gantry_only = true}),
     row<&B::init_authentication_user>(
         {.key = "initAuthenticationUser",
-         .type = OptionType::kString,
          .description =
              "Initial super user, created if missing: `{\"username\":\"…\",\"password\":\"…\"}`, "
              "or a directory with the files `username` and `password`.",
          .secret = true}),
     row<&B::inner_client_authentication_credentials>(
         {.key = "innerClientAuthenticationCredentials",
-         .type = OptionType::kString,
          .description =
              "Credentials that members present to each other and to NameServers, the same on all: "
              "`{\"accessKey\":\"…\",\"secretKey\":\"…\"}`, or a directory as above.",
          .secret = true}),
     row<&B::authentication_whitelist>(
         {.key = "authenticationWhitelist",
-         .type = OptionType::kString,
          .description = "Comma-separated request codes that skip authentication.",
          .change = Change::kLive}),
     row<&B::authorization_whitelist>(
         {.key = "authorizationWhitelist",
-         .type = OptionType::kString,
          .description = "Comma-separated request codes that skip authorization.",
          .change = Change::kLive}),
     row<&B::stateful_authentication_cache_expired_second>(
@@ -346,7 +324,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::http_port>(kHttpPortOption),
     row<&B::http_token_file>(
         {.key = "httpTokenFile",
-         .type = OptionType::kString,
          .description = "File with a token of at least 16 characters. HTTP requests that change "
                         "state must [present this token](../operations/access.md#the-http-port).",
          .default_note = "none: no token required",
@@ -405,7 +382,6 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
                                 .max = 6}),
     row<&B::message_delay_level>(
         {.key = "messageDelayLevel",
-         .type = OptionType::kString,
          .description = "Delay of each delay level, starting with level 1."}),
     row<&B::timer_wheel_enable>(
         {.key = "timerWheelEnable",
@@ -712,11 +688,9 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
     row<&B::trace_topic_enable>({.key = "traceTopicEnable",
                                  .type = OptionType::kBool,
                                  .description = "Create the trace topic."}),
-    row<&B::msg_trace_topic_name>({.key = "msgTraceTopicName",
-                                   .type = OptionType::kString,
-                                   .description = "Name of the trace topic."}),
+    row<&B::msg_trace_topic_name>(
+        {.key = "msgTraceTopicName", .description = "Name of the trace topic."}),
     row<&B::region_id>({.key = "regionId",
-                        .type = OptionType::kString,
                         .description = "Region reported in send responses, for tracing.",
                         .change = Change::kLive}),
     // Changes at run time.

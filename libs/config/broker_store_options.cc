@@ -13,12 +13,10 @@ constexpr std::array<std::string_view, 3> kBrokerRoles{"ASYNC_MASTER", "SYNC_MAS
 
 constexpr auto kStoreRows = std::to_array<Binding<BrokerConfig>>({
     row<&BrokerConfig::store_path_root_dir>({.key = "storePathRootDir",
-                                             .type = OptionType::kString,
                                              .description = "Data directory (the store).",
                                              .default_note = "`${user.home}/store`"}),
     row<&BrokerConfig::store_path_commit_log>(
         {.key = "storePathCommitLog",
-         .type = OptionType::kString,
          .description = "CommitLog directory.",
          .default_note = "`commitlog` under storePathRootDir"}),
     row<&BrokerConfig::mapped_file_size_commit_log>(

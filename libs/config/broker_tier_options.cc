@@ -15,12 +15,11 @@ constexpr auto kTierRows = std::to_array<Binding<BrokerConfig>>({
                         "also without `tierPlace`.",
          .change = Change::kLive,
          .gantry_only = true}),
-    row<&BrokerConfig::tier_place>(
-        {.key = "tierPlace",
-         .type = OptionType::kString,
-         .description = "`s3://BUCKET/PREFIX` or a shared directory for [tiered "
-                        "storage](../operations/tiered-storage.md).",
-         .gantry_only = true}),
+    row<&BrokerConfig::tier_place>({.key = "tierPlace",
+                                    .description =
+                                        "`s3://BUCKET/PREFIX` or a shared directory for [tiered "
+                                        "storage](../operations/tiered-storage.md).",
+                                    .gantry_only = true}),
     row<&BrokerConfig::tier_reserved_time_hours>(
         {.key = "tieredStoreFileReservedTime",
          .type = OptionType::kDuration,

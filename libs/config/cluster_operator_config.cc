@@ -18,7 +18,6 @@ constexpr auto kRows = std::to_array<Binding<ClusterOperatorConfig>>({
          .gantry_only = true}),
     row<&ClusterOperatorConfig::rbac_prefix>(
         {.key = "rbacPrefix",
-         .type = OptionType::kString,
          .description = "Name prefix of the ClusterRoles and bindings of the operator's chart.",
          .default_note = "required",
          .gantry_only = true}),
@@ -29,7 +28,6 @@ constexpr auto kRows = std::to_array<Binding<ClusterOperatorConfig>>({
          .gantry_only = true}),
     row<&ClusterOperatorConfig::image_registry>(
         {.key = "imageRegistry",
-         .type = OptionType::kString,
          .description = "`image.registry` of a new cluster that sets none.",
          .default_note = "none",
          .gantry_only = true}),
@@ -42,20 +40,15 @@ constexpr auto kRows = std::to_array<Binding<ClusterOperatorConfig>>({
          .gantry_only = true}),
     row<&ClusterOperatorConfig::image_tag>(
         {.key = "imageTag",
-         .type = OptionType::kString,
          .description = "`image.tag` of a new cluster that sets none.",
          .default_note = "the chart's `appVersion`",
          .gantry_only = true}),
     row<&ClusterOperatorConfig::chart_path>({.key = "chartPath",
-                                             .type = OptionType::kString,
                                              .description = "Directory of the chart `gantry`.",
                                              .gantry_only = true}),
-    row<&ClusterOperatorConfig::helm_path>({.key = "helmPath",
-                                            .type = OptionType::kString,
-                                            .description = "The Helm 3 program.",
-                                            .gantry_only = true}),
+    row<&ClusterOperatorConfig::helm_path>(
+        {.key = "helmPath", .description = "The Helm 3 program.", .gantry_only = true}),
     row<&ClusterOperatorConfig::work_path>({.key = "workPath",
-                                            .type = OptionType::kString,
                                             .description = "Directory for Helm's temporary files.",
                                             .gantry_only = true}),
     row<&ClusterOperatorConfig::helm_timeout_ms>({.key = "helmTimeoutMillis",

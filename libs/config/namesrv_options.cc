@@ -14,9 +14,8 @@ using N = NamesrvConfig;
 
 constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
     // Network.
-    row<&N::bind_address>({.key = "bindAddress",
-                           .type = OptionType::kString,
-                           .description = "Bind address of the remoting listener."}),
+    row<&N::bind_address>(
+        {.key = "bindAddress", .description = "Bind address of the remoting listener."}),
     row<&N::listen_port>(
         {.key = "listenPort",
          .type = OptionType::kInt,
@@ -25,7 +24,6 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .max = 65535}),
     row<&N::site_name>(
         {.key = "siteName",
-         .type = OptionType::kString,
          .description = "Set it at both sites of a standby. Without routes, the NameServer then "
                         "turns clients away even before a broker has reported its site.",
          .gantry_only = true}),
@@ -62,14 +60,12 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .gantry_only = true}),
     row<&N::init_authentication_user>(
         {.key = "initAuthenticationUser",
-         .type = OptionType::kString,
          .description = "Administrator credentials: `{\"username\":\"…\",\"password\":\"…\"}`, or "
                         "a directory with the files `username` and `password`.",
          .gantry_only = true,
          .secret = true}),
     row<&N::inner_client_authentication_credentials>(
         {.key = "innerClientAuthenticationCredentials",
-         .type = OptionType::kString,
          .description = "The brokers' credentials, as in their configuration: "
                         "`{\"accessKey\":\"…\",\"secretKey\":\"…\"}`, or a directory as above.",
          .gantry_only = true,
@@ -155,16 +151,13 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
                            .type = OptionType::kBool,
                            .description = "Ignored, with a warning if set: Gantry does not look up "
                                           "routes in another environment."}),
-    row<&N::product_env_name>({.key = "productEnvName",
-                               .type = OptionType::kString,
-                               .description = "Ignored, like `clusterTest`."}),
+    row<&N::product_env_name>(
+        {.key = "productEnvName", .description = "Ignored, like `clusterTest`."}),
     // Files.
     row<&N::kv_config_path>({.key = "kvConfigPath",
-                             .type = OptionType::kString,
                              .description = "File that stores the key-value table.",
                              .default_note = "`${user.home}/namesrv/kvConfig.json`"}),
     row<&N::config_store_path>({.key = "configStorePath",
-                                .type = OptionType::kString,
                                 .description = "File that stores run-time configuration changes.",
                                 .default_note = "`${user.home}/namesrv/namesrv.properties`"}),
     // Changes at run time.

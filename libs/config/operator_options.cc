@@ -15,13 +15,11 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
     // The managed cluster.
     row<&O::cluster_resource>(
         {.key = "clusterResource",
-         .type = OptionType::kString,
          .description = "Name of the GantryCluster that reports the cluster's status.",
          .default_note = "required",
          .gantry_only = true}),
     row<&O::owner_config_map>(
         {.key = "ownerConfigMap",
-         .type = OptionType::kString,
          .description = "ConfigMap that owns the GantryCluster, so that both are deleted together.",
          .default_note = "none",
          .gantry_only = true}),
@@ -30,7 +28,6 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
                            .description = "NameServer addresses (`host:port`).",
                            .default_note = "required"}),
     row<&O::broker_cluster_name>({.key = "brokerClusterName",
-                                  .type = OptionType::kString,
                                   .description = "Cluster name registered with the NameServers."}),
     row<&O::broker_names>({.key = "brokerNames",
                            .type = OptionType::kList,
@@ -56,7 +53,6 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
                       .gantry_only = true}),
     row<&O::release_name>(
         {.key = "releaseName",
-         .type = OptionType::kString,
          .description =
              "Label `app.kubernetes.io/instance` of the pods whose placement is checked.",
          .default_note = "none",
@@ -68,7 +64,6 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
          .default_note = "none",
          .gantry_only = true}),
     row<&O::backup_cron_job>({.key = "backupCronJob",
-                              .type = OptionType::kString,
                               .description = "CronJob whose Jobs make the backups.",
                               .default_note = "none: no backups",
                               .gantry_only = true}),
@@ -80,26 +75,22 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
                            .gantry_only = true}),
     row<&O::inner_client_authentication_credentials>(
         {.key = "innerClientAuthenticationCredentials",
-         .type = OptionType::kString,
          .description = "Credentials for brokers and NameServers, as in their configuration.",
          .default_note = "none",
          .secret = true}),
     row<&O::site_name>(
         {.key = "siteName",
-         .type = OptionType::kString,
          .description =
              "The brokers' `siteName`. The operator then acts only while that site is the primary.",
          .default_note = "none",
          .gantry_only = true}),
     row<&O::tls_client_trust_cert_path>(
         {.key = "tlsClientTrustCertPath",
-         .type = OptionType::kString,
          .description = "PEM file with the CA certificates for brokers and NameServers.",
          .default_note = "none: no TLS",
          .gantry_only = true}),
     row<&O::tls_client_server_name>(
         {.key = "tlsClientServerName",
-         .type = OptionType::kString,
          .description = "DNS name that their certificates must contain.",
          .default_note = "none: any name",
          .gantry_only = true}),
@@ -135,19 +126,16 @@ constexpr auto kRows = std::to_array<Binding<OperatorConfig>>({
                           .max = 65535,
                           .gantry_only = true}),
     row<&O::scaler_address>({.key = "scalerAddress",
-                             .type = OptionType::kString,
                              .description = "`host:port` at which KEDA reaches the scaler.",
                              .gantry_only = true}),
     row<&O::scaler_tls_path>(
         {.key = "scalerTlsPath",
-         .type = OptionType::kString,
          .description = "Directory with the scaler's `tls.crt` and `tls.key`, reloaded when they "
                         "change. If unset, the scaler uses plaintext.",
          .default_note = "none",
          .gantry_only = true}),
     row<&O::scaler_tls_secret>(
         {.key = "scalerTlsSecret",
-         .type = OptionType::kString,
          .description = "Secret with the `ca.crt` that KEDA uses to verify the scaler. If unset, "
                         "KEDA uses the CAs in its image.",
          .default_note = "none",

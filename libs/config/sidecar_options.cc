@@ -14,7 +14,6 @@ using S = SidecarConfig;
 constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     // Network.
     row<&S::broker_http_address>({.key = "brokerHttpAddress",
-                                  .type = OptionType::kString,
                                   .description = "HTTP address of the broker in the same pod.",
                                   .gantry_only = true}),
     row<&S::http_address>(kHttpAddressOption),
@@ -39,7 +38,6 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
                              .gantry_only = true}),
     // The label of the pod.
     row<&S::leader_label>({.key = "leaderLabel",
-                           .type = OptionType::kString,
                            .description = "Label that is set to `true` on the leader's pod.",
                            .gantry_only = true}),
     row<&S::poll_interval_ms>(
@@ -88,19 +86,16 @@ constexpr auto kRows = std::to_array<Binding<SidecarConfig>>({
     // Clients outside of the cluster.
     row<&S::external_service>(
         {.key = "externalService",
-         .type = OptionType::kString,
          .description = "NodePort or LoadBalancer Service in front of the leader. The broker "
                         "advertises its address to external clients.",
          .default_note = "none",
          .gantry_only = true}),
     row<&S::external_address>(
         {.key = "externalAddress",
-         .type = OptionType::kString,
          .description = "Template of that address. `$HOST` and `$PORT` come from the Service.",
          .gantry_only = true}),
     row<&S::external_node_address>(
         {.key = "externalNodeAddress",
-         .type = OptionType::kString,
          .description = "Node address type to use as `$HOST` of a NodePort, such as `ExternalIP`. "
                         "Needs permission to `get` nodes.",
          .default_note = "the environment variable HOST_IP",

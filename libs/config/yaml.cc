@@ -31,10 +31,9 @@ Result<std::string> value_text(const YAML::Node& node, const std::string& key) {
   if (!node.IsSequence()) return scalar_text(node, key);
   std::string joined;
   for (const auto& item : node) {
-    auto text = scalar_text(item, key);
-    if (!text) return text;
+    auto text = GANTRY_TRY(scalar_text(item, key));
     if (!joined.empty()) joined += ';';
-    joined += *text;
+    joined += text;
   }
   return joined;
 }

@@ -74,9 +74,7 @@ class SqlParser {
   Index joined(std::string_view word, Kind kind, Index (SqlParser::*part)()) {
     std::vector<std::uint32_t> parts;
     for (bool more = true; more;) {
-      const auto next = (this->*part)();
-      if (!next) return next;
-      parts.push_back(*next);
+      parts.push_back(GANTRY_TRY((this->*part)()));
       more = GANTRY_TRY(take(word));
     }
     return parts.size() == 1 ? parts.front() : add({kind, std::move(parts)});
@@ -90,9 +88,8 @@ class SqlParser {
       } else if (token_.is("=") || token_.is("<>")) {
         const Kind kind = token_.is("=") ? Kind::kEqual : Kind::kNotEqual;
         GANTRY_TRY(advance());
-        const auto right = comparison();
-        if (!right) return right;
-        left = add({kind, {*left, *right}});
+        const auto right = GANTRY_TRY(comparison());
+        left = add({kind, {*left, right}});
       } else {
         break;
       }
@@ -145,13 +142,12 @@ class SqlParser {
     if (is_text(left)) return expected("a number before it: strings cannot be ordered");
     GANTRY_TRY(advance());
     const SqlToken at = token_;
-    const auto right = unary();
-    if (!right) return right;
-    if (is_text(*right)) {
+    const auto right = GANTRY_TRY(unary());
+    if (is_text(right)) {
       token_ = at;
       return expected("a number: strings cannot be ordered");
     }
-    return add({kind, {left, *right}});
+    return add({kind, {left, right}});
   }
 
   // RocketMQ checks the order of the bounds only if there is neither NOT nor a minus sign.
@@ -159,18 +155,16 @@ class SqlParser {
     const int minus_signs = minus_signs_;
     GANTRY_TRY(advance());
     const SqlToken at = token_;
-    const auto low = unary();
-    if (!low) return low;
+    const auto low = GANTRY_TRY(unary());
     if (!token_.is("AND")) return expected("AND");
     GANTRY_TRY(advance());
-    const auto high = unary();
-    if (!high) return high;
-    if (is_text(*low) || is_text(*high) ||
-        (!negated && minus_signs_ == minus_signs && is_above(*low, *high))) {
+    const auto high = GANTRY_TRY(unary());
+    if (is_text(low) || is_text(high) ||
+        (!negated && minus_signs_ == minus_signs && is_above(low, high))) {
       token_ = at;
       return expected("two numbers, the smaller one first");
     }
-    return add({Kind::kBetween, {value, *low, *high}});
+    return add({Kind::kBetween, {value, low, high}});
   }
 
   bool is_above(std::uint32_t low, std::uint32_t high) const {
@@ -230,10 +224,9 @@ class SqlParser {
     if (!token_.is("-") && !token_.is("NOT")) return primary();
     const Kind kind = token_.is("-") ? Kind::kNegative : Kind::kNot;
     GANTRY_TRY(advance());
-    const auto value = unary();
-    if (!value) return value;
-    if (kind == Kind::kNegative && node(*value).kind == Kind::kLiteral) return negative(*value);
-    return add({kind, {*value}});
+    const auto value = GANTRY_TRY(unary());
+    if (kind == Kind::kNegative && node(value).kind == Kind::kLiteral) return negative(value);
+    return add({kind, {value}});
   }
 
   Index negative(std::uint32_t literal) {

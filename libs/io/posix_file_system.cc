@@ -124,8 +124,7 @@ class PosixFile final : public File {
     if (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINVAL || errno == EPERM) {
       // NFS, FUSE, or a kernel or sandbox without the flag. Only tmpfs is known not to wait.
       if (!is_on(fd_, TMPFS_MAGIC)) return std::optional<std::size_t>{};
-      auto all = GANTRY_TRY(read_at(offset, out));
-      return all;
+      return GANTRY_TRY(read_at(offset, out));
     }
     return io_error("read", path_, errno);
   }

@@ -60,9 +60,7 @@ void Spool::write_out() {
 }
 
 Result<void> Spool::write_kept() {
-  if (!file_) {
-    file_ = GANTRY_TRY(open_());
-  }
+  if (!file_) file_ = GANTRY_TRY(open_());
   return kept_.empty() ? Result<void>() : file_->write_at(offset_ + written_, kept_);
 }
 

@@ -82,9 +82,7 @@ void ObjectCopy::run(const std::stop_token& stop) {
 }
 
 ApiResult<void> ObjectCopy::follow(const std::stop_token& stop) {
-  if (version_.empty()) {
-    if (const auto listed = list(stop); !listed) return listed;
-  }
+  if (version_.empty()) GANTRY_TRY(list(stop));
   return watch(stop);
 }
 

@@ -28,9 +28,8 @@ void describe(F& f, T& t) {
 
 Result<std::string> RegisterBrokerBody::encode(bool compressed, std::int32_t version) const {
   if (!compressed) return encode_body(*this);
-  const Result<std::string> packed = pack_register_broker(*this, version);
-  if (!packed) return packed;
-  return zlib_deflate(*packed);
+  const auto packed = GANTRY_TRY(pack_register_broker(*this, version));
+  return zlib_deflate(packed);
 }
 
 Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, bool compressed,

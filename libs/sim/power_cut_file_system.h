@@ -246,8 +246,7 @@ class PowerCutFileSystem final : public io::FileSystem {
     Result<std::optional<std::size_t>> try_read_at(std::int64_t offset,
                                                    std::span<char> out) override {
       if (fs_.cold && fs_.cold()) return std::optional<std::size_t>{};
-      auto n = GANTRY_TRY(read_at(offset, out));
-      return n;
+      return GANTRY_TRY(read_at(offset, out));
     }
     Result<void> sync() override {
       GANTRY_TRY(fs_.ask(DiskOperation::kSync, path_));

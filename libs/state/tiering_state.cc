@@ -105,9 +105,7 @@ Result<void> StateMachine::apply_change_tier(LogPosition record_end,
                     .position = LogPosition(in.position()),
                     .passed_ms = in.passed_ms(),
                     .settings = settings_in(in)};
-  if (in.has_segment()) {
-    change.segment = GANTRY_TRY(from_proto(in.segment()));
-  }
+  if (in.has_segment()) change.segment = GANTRY_TRY(from_proto(in.segment()));
   // A trim may have been in flight when the leader decided.
   if (change.kind == TierChange::Kind::kEnable) change.position = std::max(change.position, trim_);
   tier_.apply(change, record_end);

@@ -59,9 +59,7 @@ Result<void> Storage::start(const protocol::RecordHost& store_host,
   GANTRY_TRY(write_first_checkpoint());
   checkpoints_.start();
   std::optional<state::ImportedState> import;
-  if (recovered_.from_apache) {
-    import = GANTRY_TRY(read_apache_import(parts_));
-  }
+  if (recovered_.from_apache) import = GANTRY_TRY(read_apache_import(parts_));
   GANTRY_TRY(remember_being_alone(parts_, recovered_.log.memberships.current()));
   replog::ReplicaOptions options = replica_options(store_host);
   options.find_facts = plain_facts;

@@ -29,9 +29,7 @@ Found<void> MessageSearch::advance(OffloadedMessages& offloaded) {
     if (positions_.size() >= query_.max) break;
     is_cut_short_ = is_cut_short_ || segments_ == kSegmentsMax;
     if (is_cut_short_) break;
-    auto searched =
-        query_.is_tag ? search_tags(offloaded, segment) : search_keys(offloaded, segment);
-    if (!searched) return searched;
+    GANTRY_TRY(query_.is_tag ? search_tags(offloaded, segment) : search_keys(offloaded, segment));
     ++segments_;
     query_.below = segment.from;
   }

@@ -26,10 +26,9 @@ void describe(F& f, T& t) {
 
 // An operator may have written it with any editor.
 Result<std::string> read_owner(bucket::Bucket& bucket) {
-  auto owner = bucket.get(kOwnerObject);
-  if (!owner) return owner;
-  if (owner->starts_with("\xEF\xBB\xBF")) owner->erase(0, 3);
-  return owner->substr(0, std::min<std::size_t>(owner->find_first_of("\r\n\t /"), 100));
+  auto owner = GANTRY_TRY(bucket.get(kOwnerObject));
+  if (owner.starts_with("\xEF\xBB\xBF")) owner.erase(0, 3);
+  return owner.substr(0, std::min<std::size_t>(owner.find_first_of("\r\n\t /"), 100));
 }
 
 Result<void> write_owner(bucket::Bucket& bucket, const std::string& lineage) {

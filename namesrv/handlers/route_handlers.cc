@@ -114,9 +114,7 @@ Result<void> check_registration(const protocol::RegisterBrokerHeader& header) {
                       fmt::format("storeIds has {} bytes, at most {} are allowed",
                                   header.store_ids->size(), kStoreIdsBytesMax));
   }
-  if (header.external_addr) {
-    GANTRY_TRY(check_address("externalAddr", *header.external_addr));
-  }
+  if (header.external_addr) GANTRY_TRY(check_address("externalAddr", *header.external_addr));
   return check_address("brokerAddr", header.broker_addr);
 }
 

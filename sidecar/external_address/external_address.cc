@@ -70,9 +70,7 @@ Result<std::string> find_external_address(kube::ApiClient& client,
   if (!service) return std::unexpected(explained(service.error(), "get this Service"));
   std::string node;
   if (service->type == "NodePort" && source.address.contains(kHost)) {
-    auto found = find_node_host(client, source, stop);
-    if (!found) return found;
-    node = *std::move(found);
+    node = GANTRY_TRY(find_node_host(client, source, stop));
     if (node.empty()) {
       return make_error(ErrorCode::kInvalidArgument,
                         "the environment variable HOST_IP is not set (downward API status.hostIP)");

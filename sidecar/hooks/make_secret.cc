@@ -37,9 +37,8 @@ Result<std::string> make_secrets(const kube::ServiceAccount& account,
                                  const std::vector<std::string>& keys) {
   std::string report;
   for (const std::string& name : names) {
-    const auto made = make_secret(account, {name, keys});
-    if (!made) return made;
-    report += (report.empty() ? "" : "; ") + *made;
+    const auto made = GANTRY_TRY(make_secret(account, {name, keys}));
+    report += (report.empty() ? "" : "; ") + made;
   }
   return report;
 }

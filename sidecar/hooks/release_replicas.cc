@@ -15,15 +15,14 @@ namespace {
 constexpr int kReleaseAttempts = 10;
 
 kube::ApiResult<kube::Object> forget_scalers(kube::Objects& workloads, const std::string& name) {
-  const auto workload = workloads.get(name);
-  if (!workload) return workload;
-  const nlohmann::json object = parse_json(workload->json);
+  const auto workload = GANTRY_TRY(workloads.get(name));
+  const nlohmann::json object = parse_json(workload.json);
   nlohmann::json kept = nlohmann::json::array();
   for (const auto& entry : array_at(object, "/metadata/managedFields")) {
     if (text_at(entry, "/subresource") != "scale") kept.push_back(entry);
   }
   const nlohmann::json patch{
-      {"metadata", {{"resourceVersion", workload->version}, {"managedFields", kept}}}};
+      {"metadata", {{"resourceVersion", workload.version}, {"managedFields", kept}}}};
   return workloads.merge(name, patch.dump());
 }
 

@@ -111,9 +111,7 @@ Verdict RetryService::create_for(const SendBackRequest& message, const Rules& ru
   }
   TopicResolver preview = topics_.preview();
   for (TopicResolver* const topics : {&preview, &topics_}) {
-    if (rules.creates) {
-      GANTRY_TRY(rules_for(message, *topics));
-    }
+    if (rules.creates) GANTRY_TRY(rules_for(message, *topics));
     if (!is_dead) continue;
     const auto dlq = topics->dlq_topic(message.group);
     if (!dlq) return refuse(ResponseCode::kSystemError, dlq.error().cause, dlq.error().remark);

@@ -191,9 +191,7 @@ Outcome<wire::ConsumersResponse> list_consumers(Cluster& cluster,
                                                 const wire::ConsumersRequest& request) {
   const std::string& topic = request.topic().name();
   auto group = GANTRY_TRY(find_group(cluster, request.group().name(), topic));
-  if (!request.lite().empty()) {
-    GANTRY_TRY(keep_subscribers_of_lite(cluster, request, group));
-  }
+  if (!request.lite().empty()) GANTRY_TRY(keep_subscribers_of_lite(cluster, request, group));
   wire::ConsumersResponse response;
   if (!topic.empty() && !group.subscriptions.contains(topic)) return response;
   for (const auto& [id, member] : group.members) *response.add_consumers() = member.consumer;
