@@ -129,6 +129,7 @@ def restore():
     values = ("--set", "restore." + BUCKET.format("restore"))
     objects = helm.template(*values, "--set", "broker.sets=2")
     expect(len(restore_jobs(objects)) == 2 and len(helm.select(objects, "StatefulSet")) == 1, "brokers start beside the Jobs")
+    expect("nothing is restored" not in helm.notes(*values), "a new release is warned")
     container = restore_jobs(objects)[0]["spec"]["template"]["spec"]["containers"][0]
     expect({"name": "AWS_CA_BUNDLE", "value": "/etc/gantry-bucket/ca.crt"} in container["env"], container)
     for there in (
@@ -137,6 +138,7 @@ def restore():
     ):
         with fake_api.serving(there) as (options, _):
             objects = helm.template(*values, *options)
+            expect("nothing is restored" in helm.notes(*values, *options), f"no warning with {there[0]}")
         helm.select(objects, "StatefulSet", "mq-gantry-broker-0")
         expect(not restore_jobs(objects), f"with {there[0]}")
 
