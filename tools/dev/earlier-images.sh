@@ -10,7 +10,8 @@ if [ ! -e "$tree/build/release/build.ninja" ]; then
   mkdir -p "$tree"
   git archive "$commit" | tar -x -C "$tree"
   # The lowest optimisation level that passes the images' hardening check compiles fastest.
-  cmake -S "$tree" --preset release -DGANTRY_TESTS=OFF -DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og >&2
+  cmake -S "$tree" --preset release -DGANTRY_TESTS=OFF \
+    -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
 fi
 docker image inspect "gantry/operator:$commit" > /dev/null 2>&1 || "$tree/tools/dev/image.sh" --built "$commit" >&2
 echo "$tree/charts/gantry"

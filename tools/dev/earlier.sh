@@ -12,7 +12,8 @@ if [ ! -e "$folder/bin/gantry" ]; then
   mkdir -p "$folder/source"
   git archive "$commit" | tar -x -C "$folder/source"
   # Their speed does not matter, and they compile sooner this way.
-  cmake -S "$folder/source" --preset release -DGANTRY_TESTS=OFF -DCMAKE_CXX_FLAGS_RELWITHDEBINFO=-Og >&2
+  cmake -S "$folder/source" --preset release -DGANTRY_TESTS=OFF \
+    -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
   ninja -C "$folder/source/build/release" gantry-broker gantry-namesrv gantry >&2
   mv "$folder/source/build/release/bin" "$folder/bin"
   rm -r "$folder/source"
