@@ -134,18 +134,18 @@ def large_estate(context):
     memory, count, queues = 1 << 30, 5000, 8
     broker = context.broker(inside=little(context, memory))
     broker.start()
-    with broker.connect() as c:
+    with broker.connect(timeout=60) as c:
         for number in range(count):
             topic, groups = f"Topic{number}", [f"group{number}", f"group{(number + 1) % count}"]
             created = {"topic": topic, "defaultTopic": "TBW102", "readQueueNums": str(queues), "writeQueueNums": str(queues),
                        "perm": "6", "topicFilterType": "SINGLE_TAG", "topicSysFlag": "0", "order": "false"}
-            rounds = (lambda: [c.request(17, created), *(c.request(200, {}, json.dumps({"groupName": g}).encode()) for g in groups)],
-                      lambda: [c.request(310, send_ext(topic, 0), b"one")],
-                      lambda: [c.request(11, {**pull_ext(topic, 0, 0), "consumerGroup": group}) for group in groups],
-                      lambda: [c.request(15, {"consumerGroup": group, "topic": topic, "queueId": str(queue), "commitOffset": "0"})
-                               for group in groups for queue in range(queues)])
-            for ask in rounds:
-                assert {c.answer_to(opaque, 60).code for opaque in ask()} == {0}, topic
+            rounds = ([(17, created, b""), *((200, {}, json.dumps({"groupName": g}).encode()) for g in groups)],
+                      [(310, send_ext(topic, 0), b"one")],
+                      [(11, {**pull_ext(topic, 0, 0), "consumerGroup": group}, b"") for group in groups],
+                      [(15, {"consumerGroup": group, "topic": topic, "queueId": str(queue), "commitOffset": "0"}, b"")
+                       for group in groups for queue in range(queues)])
+            for requests in rounds:  # a topic's response waits for the registration, so a group's may overtake it
+                assert {response.code for response in c.together(requests)} == {0}, topic
 
     def series(path, name):
         page = broker.request("GET", path)[1]
