@@ -48,8 +48,7 @@ constexpr auto kRows = std::to_array<Entry>({
      "value broker.dropSets.",
      "operations/kubernetes.md#remove-broker-sets"},
     {Cause::kPodWaits, "A pod is waiting to stop", "Its broker set currently needs this member.",
-     "Restore the listed members. Do not force-delete the pod.",
-     "reference/chart.md#restarts"},
+     "Restore the listed members. Do not force-delete the pod.", "reference/chart.md#restarts"},
     {Cause::kNoExternalAddress, "The broker has no external address",
      "Its Service has no load balancer yet, its node lacks the selected address type, or the VIP "
      "channel's node port is taken.",

@@ -276,9 +276,8 @@ def found_in(pattern, *globs):
 def assert_complete(target):
     """Compares the rows with what the programs serve. A unit test keeps request-codes.md equal to their tables."""
     def codes(process):
-        return set(
-            map(int, found_in(rf"^\| (\d+) \| \w+ \| {process}[^|]*\| (?:supported|partly) ", "docs/reference/protocol/request-codes.md"))
-        )
+        row = rf"^\| (\d+) \| \w+ \| {process}[^|]*\| (?:supported|partly) "
+        return set(map(int, found_in(row, "docs/reference/protocol/request-codes.md")))
 
     servers = ("broker/**/*.cc", "namesrv/**/*.cc", "libs/http/*.cc")
     routes = found_in(r'\b(get|put|post|del|add|metrics_|exporter_)\(\s*"(/[^"]*)"', *servers)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Faults that the releases d3bab4d and d9c9b18 had. Random seeds of the feature simulator must find them (docs/internals/simulation.md)."""
+"""Faults that the releases d3bab4d and d9c9b18 had. Random seeds of the feature simulator must find them
+(docs/internals/simulation.md)."""
 
 from functools import partial
 
