@@ -22,8 +22,12 @@ class Browser:
         self.driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
                                        start_new_session=True, env={**os.environ, **home})
         context.processes.append(self)
-        port = next(found[1] for line in self.driver.stdout if (found := re.search(r"successfully on port (\d+)", line)))
-        self.url = f"http://127.0.0.1:{port}/session"
+        printed = ""
+        while not (port := re.search(r"successfully on port (\d+)", printed)):
+            line = self.driver.stdout.readline()
+            assert line, f"chromedriver exited with status {self.driver.wait()} before it listened: {printed}"
+            printed += line
+        self.url = f"http://127.0.0.1:{port[1]}/session"
         # No name can be resolved, so a page that needs another host fails.
         arguments = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-proxy-server",
                      "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.*"]
