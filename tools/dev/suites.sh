@@ -5,7 +5,6 @@
 
 # The cheapest first. These use only build/release, and run the same tests every time.
 quick_suites=(dev compat corpora unit sim java processes)
-# e2e mostly waits, so the other build trees are compiled beside it.
 full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients docker smoke e2e managed rehearsal sanitized fuzz races upgrade lint)
 other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
@@ -100,9 +99,8 @@ suite_clients() {
 
 # ThreadSanitizer: the unit tests of multithreaded code, and whole brokers that are killed.
 threaded_tests=(logging_test shard_test net_test tls_test http_test replog_test key_index_test broker_rig_test broker_runs_test)
-build_races() { build tsan "${threaded_tests[@]}" gantry-broker gantry-namesrv; }
 suite_races() {
-  build_races || return
+  build tsan "${threaded_tests[@]}" gantry-broker gantry-namesrv || return
   local status=0
   run_ctest tsan -R "^($(IFS='|'; echo "${threaded_tests[*]}"))" || status=1
   with_socket_threads tsan || status=1
@@ -121,11 +119,4 @@ suite_upgrade() {
   build release products || return
   for commit in "${commits[@]}"; do upgrade_from "$commit" || status=1; done
   return "$status"
-}
-
-build_other_trees() {
-  local commit
-  build dev all
-  build_races
-  for commit in "${upgrade_commits[@]}"; do GANTRY_EARLIER=$commit tools/dev/earlier.sh; done
 }

@@ -33,20 +33,7 @@ esac
 
 mkdir -p build/test-logs
 logs=()
-builds=
-trap '[ -z "$builds" ] || kill -- "-$builds" 2> /dev/null' EXIT
 for suite in "${suites[@]}"; do
-  if [ -n "$builds" ]; then
-    wait "$builds" # a suite reports its own build errors
-    builds=
-  fi
-  if [ "$suite" = e2e ] && [[ " ${suites[*]} " == *' e2e sanitized '* ]]; then
-    install_packages "${clang_packages[@]}"
-    # The builds get the lowest priority, and a process group of their own, which the trap kills.
-    setsid chrt --idle 0 bash -c 'echo 19 > /proc/self/autogroup
-      . tools/dev/common.sh; . tools/dev/suites.sh; build_other_trees' < /dev/null &> build/test-logs/builds.log &
-    builds=$!
-  fi
   logs+=("build/test-logs/$suite.log")
   echo "== suite ${#logs[@]} of ${#suites[@]}: $suite, after $SECONDS s"
   began=$SECONDS
