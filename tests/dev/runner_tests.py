@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The parallel runner, the port reservations and the report of ./dev test never turn a failure into a pass."""
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -12,6 +13,8 @@ from harness import parallel
 from harness.wait import until
 from suite import expect, test
 from wire import ports
+
+ROOT = Path(__file__).resolve().parents[2]
 
 
 @test("parallel.a-test-that-dies-fails")
@@ -67,3 +70,26 @@ def no_result():
     for log, failed in (("== a: exit 0 after 1 s\n", 1), ("5 passed, 0 failed\n== a: exit 2 after 1 s\n", 1),
                         ("5 passed, 0 failed\n== a: exit 0 after 1 s\n", 0)):
         expect(test_report.parse("a", log).failed == failed, log)
+
+
+# java and sim each wait until the other has started. The suite after them needs sim to have ended.
+FAKE_SUITES = """
+quick_suites=(java sim processes)
+prepare_quick_suites() { true; }
+meet() { touch "$1"; timeout 60 sh -c "until [ -e $2 ]; do sleep 0.05; done"; }
+suite_java() { meet java sim && echo '1 passed, 0 failed'; }
+simulate() { meet sim java && echo '2 passed, 0 failed' && touch ended && eval "$SIM_ENDS_WITH"; }
+suite_processes() { [ -e ended ] && echo '4 passed, 0 failed'; }
+"""
+
+
+@test("report.counts-the-simulators-that-run-beside-the-java-clients")
+def simulators():
+    for ending, failed in (("true", 0), ("false | cat", 1), ("kill -KILL 0", 1)):
+        with tempfile.TemporaryDirectory() as folder:
+            tools = shutil.copytree(ROOT / "tools/dev", Path(folder) / "tools/dev")
+            with (tools / "suites.sh").open("a") as suites:
+                suites.write(FAKE_SUITES)
+            done = subprocess.run([tools / "test.sh"], env={**os.environ, "GANTRY_NATIVE": "1", "SIM_ENDS_WITH": ending},
+                                  capture_output=True, text=True, check=False, start_new_session=True)
+        expect(done.returncode == failed and done.stdout.endswith(f"\n7 passed, {failed} failed, 0 skipped\n"), done)

@@ -3,8 +3,8 @@
 # The suites of ./dev test. Suite NAME is the function suite_NAME. It prints a line per test and one or more lines
 # "N passed, N failed". docs/internals/testing.md describes each of them.
 
-# The cheapest first. These use only build/release, and run the same tests every time.
-quick_suites=(dev compat corpora unit sim java processes)
+# These use only build/release, and run the same tests every time. test.sh starts sim together with java.
+quick_suites=(dev compat corpora unit java sim processes)
 full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients docker smoke e2e managed rehearsal sanitized fuzz races upgrade lint)
 other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
@@ -12,6 +12,13 @@ other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-
 prepare_quick_suites() {
   build release products library_tests product_tests fuzzers && tests/integration/run --build-only &&
     java_clients --build-only
+}
+
+# Ends with the line from which test_report.py reads the suite's exit status and duration.
+run_suite() { # SUITE COMMAND
+  local began=$SECONDS
+  "$2" 2>&1
+  echo "== $1: exit $? after $((SECONDS - began)) s"
 }
 
 # Runs ctest, and adds the skipped GoogleTest cases with their reasons, which ctest does not show.
@@ -51,7 +58,8 @@ suite_unit() {
   build release library_tests product_tests && GTEST_FILTER='-*_WallTime' run_ctest release -L 'unit|script' \
     -j $(($(nproc) + 2)) # the longest three mostly wait
 }
-suite_sim() { build release raft_sim feature_sim && run_ctest release -L sim; }
+simulate() { run_ctest release -L sim; }
+suite_sim() { build release raft_sim feature_sim && simulate; }
 suite_processes() { build release products && tests/integration/run --tier quick; }
 suite_java() {
   build release products && java_clients --build-only &&

@@ -31,13 +31,30 @@ case "$*" in
   '' | full) prepare_quick_suites || { printf 'failed: the build\n0 passed, 1 failed\n'; exit 1; } ;;
 esac
 
+# The Java clients mostly wait, and the simulators have a virtual clock, so neither disturbs the other. The simulators
+# get the lowest priority, and a process group of their own, which the trap kills.
+simulators=
+trap '[ -z "$simulators" ] || kill -- "-$simulators" 2> /dev/null' EXIT
+start_simulators() {
+  setsid chrt --idle 0 bash -o pipefail -c 'echo 19 > /proc/self/autogroup
+    . tools/dev/suites.sh; run_suite sim simulate' < /dev/null &> build/test-logs/sim.log &
+  simulators=$!
+}
+
 mkdir -p build/test-logs
 logs=()
 for suite in "${suites[@]}"; do
   logs+=("build/test-logs/$suite.log")
   echo "== suite ${#logs[@]} of ${#suites[@]}: $suite, after $SECONDS s"
-  began=$SECONDS
-  "suite_$suite" 2>&1 | tee "${logs[-1]}"
-  echo "== $suite: exit $? after $((SECONDS - began)) s" >> "${logs[-1]}"
+  if [ $# -eq 0 ] && [ "$suite" = java ]; then
+    start_simulators
+  fi
+  if [ -n "$simulators" ] && [ "$suite" = sim ]; then
+    wait "$simulators"
+    simulators=
+    cat "${logs[-1]}"
+  else
+    run_suite "$suite" "suite_$suite" | tee "${logs[-1]}"
+  fi
 done
 python3 -B "$here/test_report.py" "${logs[@]}"

@@ -32,8 +32,9 @@ class Suite:
 
 
 def parse(name: str, log: str) -> Suite:
-    """A suite fails if it exits with an error or passes no test, even if it names no failed test."""
-    status, seconds = map(int, ENDING.findall(log)[-1])
+    """A suite fails if it exits with an error, is killed or passes no test, even if it names no failed test."""
+    endings = ENDING.findall(log)
+    status, seconds = map(int, endings[-1]) if endings else (1, 0)
     suite = Suite(name, seconds)
     for passed, failed, skipped in COUNTS.findall(log):
         suite.passed += int(passed)
