@@ -71,6 +71,14 @@ build() { # PRESET TARGET...
   ninja -C "build/$preset" "$@" >&2
 }
 
+# Unpacks an earlier commit and configures its build. Of the levels that pass the images' hardening check, -Og compiles
+# fastest.
+configure_earlier() { # COMMIT FOLDER
+  mkdir -p "$2"
+  git archive "$1" | tar -x -C "$2"
+  cmake -S "$2" --preset release -DGANTRY_TESTS=OFF -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
+}
+
 install_for_tests() { install_packages "${build_packages[@]}" "${test_packages[@]}"; }
 
 sources() {

@@ -4,16 +4,14 @@
 # GANTRY_EARLIER names the commit. The default is the latest release.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=tools/dev/common.sh
+. tools/dev/common.sh
 
 commit=$(git rev-parse --verify "${GANTRY_EARLIER:-d9c9b18}^{commit}")
 folder=$PWD/build/earlier/$commit
 if [ ! -e "$folder/bin/gantry" ]; then
   rm -rf "$folder/bin"
-  mkdir -p "$folder/source"
-  git archive "$commit" | tar -x -C "$folder/source"
-  # Their speed does not matter, and they compile sooner this way.
-  cmake -S "$folder/source" --preset release -DGANTRY_TESTS=OFF \
-    -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
+  configure_earlier "$commit" "$folder/source"
   ninja -C "$folder/source/build/release" gantry-broker gantry-namesrv gantry >&2
   mv "$folder/source/build/release/bin" "$folder/bin"
   rm -r "$folder/source"
