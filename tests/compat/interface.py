@@ -21,6 +21,7 @@ from store_contents import fill
 from suite import Failure
 
 SERVERS = ("broker", "namesrv")
+ANY_VALUE = "*"  # of a chart value whose schema accepts everything
 JSON_COMMANDS = (
     "topic create new --queues 1", "topic list", "topic describe plain-a", "group create new", "group list",
     "group describe readers-a", "group lag readers-a", "group reset-offset reset-a --topic plain-a --to earliest --dry-run",
@@ -124,6 +125,8 @@ def chart_values(schema, root, path=""):
     if "$ref" in schema:
         yield from chart_values(functools.reduce(dict.get, schema["$ref"].split("/")[1:], root), root, path)
     yield from (f"{path}={json.dumps(value)}" for value in schema.get("enum", []))
+    if set(schema) == {"description"}:
+        yield f"{path}={ANY_VALUE}"
     for name, part in schema.get("properties", {}).items():
         yield f"{path}.{name}"
         yield from chart_values(part, root, f"{path}.{name}")
@@ -174,7 +177,8 @@ def record(folder, release):
 
 
 def removed(recorded, found):
-    return [f"{kind}: {name}" for kind, names in recorded.items() for name in sorted(set(names) - set(found[kind]))]
+    return [f"{kind}: {name}" for kind, names in recorded.items() for name in sorted(set(names) - set(found[kind]))
+            if re.sub("=.*", f"={ANY_VALUE}", name) not in found[kind]]
 
 
 @functools.cache

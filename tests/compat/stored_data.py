@@ -11,8 +11,9 @@ import subprocess
 import tarfile
 import time
 
-from checks import expect
+from checks import expect, wait_for
 from client import Wire
+from interface import request
 from servers import BINARIES, Servers
 from store_contents import KINDS, fill, make_trimmed_log, use_delays, use_users
 from suite import Failure
@@ -106,13 +107,26 @@ def faults_of(folder, expected):
             use_delays(wire, n)
         servers.stop()
     with Servers(folder, authenticationEnabled="true", authorizationEnabled="true") as servers:
-        for n in expected["made"]:
-            use_users(servers.broker, n)
+        for n, kinds in expected["made"].items():
+            if "users" in kinds:  # e48fb80 has none
+                use_users(servers.broker, n)
+
+
+def raise_feature_level(folder):
+    def has_risen():
+        raft = json.loads(request(servers.http, "/v1/raft")[2])
+        return raft["featureLevel"] == raft["supportedFeatureLevel"]
+    # The broker is killed, because a clean stop advances the offsets of its transaction topics.
+    with Servers(folder) as servers, Wire(servers.broker) as wire:
+        wait_for("the feature level", has_risen)
+        wire.topic("upgraded")  # is committed after the commands that the new level causes
 
 
 def check(folder, release, rebuild_queues):
     unpack(release / "store.tar.gz", folder)
     if rebuild_queues:  # as docs/internals/formats/raft-files.md describes
+        if release.name == "e48fb80":  # only its consume queues have the end offsets of empty queues
+            raise_feature_level(folder)
         shutil.rmtree(folder / "store/consumequeue")
         (folder / "store/raft/checkpoint").unlink()
     faults = []
