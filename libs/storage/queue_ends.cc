@@ -2,11 +2,13 @@
 #include "storage/queue_ends.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "logging/log.h"
+#include "protocol/record.h"
 
 namespace gantry::storage {
 namespace {
@@ -19,6 +21,25 @@ constexpr WorkBudget::Cost kEndLookupCost{200};
 bool is_empty_from(index::ConsumeQueue& queue, LogPosition log_begin) {
   const auto last = queue.last();
   return !last || last->value_or(index::QueueEntry{}).position < log_begin;
+}
+
+// Without a recorded end, a member cannot tell an emptied queue from an unused one. Returns the
+// highest committed offset of each such queue, because no consumer skips a message from there on.
+std::map<std::pair<std::string_view, std::int32_t>, QueueOffset> ends_by_consumers(Parts& parts) {
+  // The trimmed log cannot have held more messages than this.
+  const QueueOffset possible(parts.log->begin().v / std::int64_t{protocol::kRecordBytesMin});
+  std::map<std::pair<std::string_view, std::int32_t>, QueueOffset> ends;
+  for (const auto& row : parts.state.offsets().tree().rows()) {
+    if (parts.state.topics().find(row.topic()) == nullptr) continue;
+    for (const auto& [queue_id, committed] : row.queues()) {
+      if (committed.offset.v <= 0 || committed.offset > possible) continue;
+      const index::ConsumeQueue* const queue = parts.queues.find(row.topic(), queue_id);
+      if (queue != nullptr && queue->max().v > 0) continue;
+      QueueOffset& end = ends[{row.topic(), queue_id}];
+      end = std::max(end, committed.offset);
+    }
+  }
+  return ends;
 }
 
 }  // namespace
@@ -37,6 +58,9 @@ void QueueEnds::restore() {
   for (const auto& [topic, ends] : parts_.state.topics().all_queue_ends()) {
     for (const auto& [queue_id, end] : ends) parts_.queues.continue_at(topic, queue_id, end);
   }
+  if (parts_.state.feature_level() >= state::kQueueEndsLevel) return;
+  for (const auto& [queue, end] : ends_by_consumers(parts_))
+    parts_.queues.continue_at(queue.first, queue.second, end);
 }
 
 void QueueEnds::note_soon() {

@@ -22,7 +22,8 @@ class QueueEnds final : private state::StateMachine::Listener {
   QueueEnds(const QueueEnds&) = delete;
   QueueEnds& operator=(const QueueEnds&) = delete;
 
-  // Sets the ends of empty queues from the state. Call it before a new leader appends a message.
+  // Sets the ends of empty queues from the state, or from consumers' offsets while the feature
+  // level records no ends. Call it before a new leader appends a message.
   void restore();
   // Proposes the ends of the queues that have no message from `log_begin` on. Has no effect on a
   // follower. `done` gets an error if any of the proposals so far did not reach the log.
