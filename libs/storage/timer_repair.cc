@@ -4,6 +4,7 @@
 #include <array>
 
 #include "logging/log.h"
+#include "state/commands.h"
 #include "storage/record_facts.h"
 
 namespace gantry::storage {
@@ -81,14 +82,16 @@ Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
   }
   if (!rebuilt) storage.log().die("rebuilding the timer index failed", rebuilt.error());
   storage.count_index_repair();
-  kLog.warn("the timer index was corrupt, and is rebuilt");
+  kLog.warn("the timer index was corrupt or incomplete, and is rebuilt");
   return {};
 }
 
 Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config) {
   const bool was_rebuilt = files.exists(rebuild_mark(config)).value_or(false);
-  if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt)) return {};
+  const bool may_be_unindexed = storage.state().feature_level() < state::kTimersLevel;
+  if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt && !may_be_unindexed))
+    return {};
   std::int64_t queued = 0;
   // A corrupt queue is repaired in the background, and cannot be used to check the index.
   if (!for_each_queued_timer(storage, [&](const TimerEntry&) { ++queued; })) return {};

@@ -12,7 +12,8 @@ namespace gantry::storage {
 Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
                                  const config::BrokerConfig& config);
 // Call at start-up, because a corrupt file can load as a shorter index. It checks only with a
-// tierPlace, or after a rebuild, which may have been interrupted.
+// tierPlace, after a rebuild, which may have been interrupted, and below the feature level of
+// timers, because a release without timers has not indexed those of Apache RocketMQ.
 Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config);
 

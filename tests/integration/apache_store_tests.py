@@ -7,9 +7,11 @@ import time
 from pathlib import Path
 
 from driver import target as interop_target
-from harness.broker import check_acked, create_topic, read_queue, send_ext
+from harness.broker import BINARIES, check_acked, create_topic, read_queue, send_ext
 from harness.group import Group, Recorder
+from harness.rolling import earlier_binaries
 from harness.runner import test
+from harness.wait import until
 from wire import remoting
 
 MESSAGES = 40
@@ -298,3 +300,29 @@ def grows(context):
             assert c.call(14, {"consumerGroup": "growers", "topic": "Grow", "queueId": "3"}).ext["offset"] == "5"
     finally:
         apache.kill()
+
+
+@test("upgrade.timers-of-a-store-that-the-earlier-release-took-over")
+def timers_across_an_upgrade(context):
+    """Release e48fb80 has no timers, and does not index those of RocketMQ."""
+    ours = context.broker("mappedFileSizeCommitLog=67108864")
+    ours.binaries = earlier_binaries()
+    apache = ApacheHere(context.work)
+    bodies = [b"timer-%d" % number for number in range(5)]
+    try:
+        apache.start()
+        with remoting.Connection(apache.broker, 30) as c:
+            create_topic(c, "Later", 1)
+            due_ms = int(time.time() * 1000) + 60_000  # after RocketMQ has stopped
+            for body in bodies:
+                assert c.call(310, send_ext("Later", 0, f"TIMER_DELIVER_MS\x01{due_ms}\x02"), body).code == 0
+        apache.stop_all()
+    finally:
+        apache.kill()
+    ours.start()
+    ours.stop()
+    ours.binaries = BINARIES
+    ours.start()
+    until("the timers", lambda: len(read_queue(ours, "Later", 0)) >= len(bodies), 90)
+    assert time.time() * 1000 > due_ms - 1000, "RocketMQ rounds the time to a second, but the timers came earlier"
+    assert list(read_queue(ours, "Later", 0).values()) == bodies
