@@ -16,6 +16,11 @@ std::string rebuild_mark(const config::BrokerConfig& config) {
   return config.store_path_root_dir + "/timers.rebuilt";
 }
 
+// A release without timers may have written this store. Missing entries are then no corruption.
+bool is_before_timers(StoreView& storage) {
+  return storage.state().feature_level() < state::kTimersLevel;
+}
+
 bool is_pending(const TimerEntry& timer, const state::TimerTable& progress) {
   if (!timer.recall) return progress.waits(timer.key);
   return timer.key.position >= progress.moved_below() &&
@@ -81,17 +86,20 @@ Result<void> rebuild_timer_index(StoreWriter& storage, io::FileSystem& files,
     });
   }
   if (!rebuilt) storage.log().die("rebuilding the timer index failed", rebuilt.error());
+  if (is_before_timers(storage)) {
+    kLog.info("the timers of Apache RocketMQ are indexed");
+    return {};
+  }
   storage.count_index_repair();
-  kLog.warn("the timer index was corrupt or incomplete, and is rebuilt");
+  kLog.warn("the timer index was corrupt, and is rebuilt");
   return {};
 }
 
 Result<void> check_timer_index(StoreWriter& storage, io::FileSystem& files,
                                const config::BrokerConfig& config) {
   const bool was_rebuilt = files.exists(rebuild_mark(config)).value_or(false);
-  const bool may_be_unindexed = storage.state().feature_level() < state::kTimersLevel;
-  if (storage.is_importing() || (config.tier_place.empty() && !was_rebuilt && !may_be_unindexed))
-    return {};
+  const bool needs_check = !config.tier_place.empty() || was_rebuilt || is_before_timers(storage);
+  if (storage.is_importing() || !needs_check) return {};
   std::int64_t queued = 0;
   // A corrupt queue is repaired in the background, and cannot be used to check the index.
   if (!for_each_queued_timer(storage, [&](const TimerEntry&) { ++queued; })) return {};

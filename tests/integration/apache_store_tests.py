@@ -326,3 +326,4 @@ def timers_across_an_upgrade(context):
     until("the timers", lambda: len(read_queue(ours, "Later", 0)) >= len(bodies), 90)
     assert time.time() * 1000 > due_ms - 1000, "RocketMQ rounds the time to a second, but the timers came earlier"
     assert list(read_queue(ours, "Later", 0).values()) == bodies
+    assert ours.metric("gantry_store_repairs_total") == 0, "the doctor would suspect the disk"
