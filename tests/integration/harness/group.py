@@ -91,6 +91,14 @@ class Group:
             return None
         return self.until("a leader", leading)
 
+    def lead(self, member):
+        def leads():
+            if self.leader() is member:
+                return True
+            self.ask_leader("POST", f"/v1/raft/transfer?target={self.uuid(member)}")
+            return False
+        self.until("the member to lead", leads)
+
     def followers(self, leader):
         return [m for m in self.alive() if m is not leader]
 

@@ -119,12 +119,7 @@ class RollingSet:
         self.restart(member, BINARIES, kill)
 
     def lead(self, member):
-        def leads():
-            if self.group.leader() is member:
-                return True
-            self.group.ask_leader("POST", f"/v1/raft/transfer?target={self.group.uuid(member)}")
-            return False
-        self.group.until("the member to lead", leads)
+        self.group.lead(member)
 
     def live(self, step, level=None):
         """What clients ask for in one step: messages, topics made, deleted and made again, delayed messages, transactions

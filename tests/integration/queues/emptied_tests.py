@@ -44,11 +44,11 @@ def empty_the_queues(group, offsets):
         assert client.call(request_codes.UPDATE_BROKER_CONFIG, body=b"fileReservedTime=72").code == 0
 
 
-def lead(group, member):
-    def leads():
-        group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(member)}")
-        return group.leader() is member
-    group.until("the member to lead", leads)
+def upgrade(group, member):
+    member.stop()
+    member.binaries = BINARIES
+    member.start()
+    group.until("the member to be ready", lambda: group.readiness(member)[0] == 200)
 
 
 def late_joiner_leads(context, binaries, *settings):
@@ -63,22 +63,16 @@ def late_joiner_leads(context, binaries, *settings):
         late.start()
         group.join(late)
     for member in reversed(group.members[1:]):
-        member.stop()
-        member.binaries = BINARIES
-        member.start()
-        group.until("the member to be ready", lambda member=member: group.readiness(member)[0] == 200)
-    lead(group, late)
+        upgrade(group, member)
+    group.lead(late)
     assert send(late, "idle", 0, b"new") == COUNT
 
-    # The end of queue 1 is recorded when the level rises, and so it reaches the member that has not led yet.
+    # Queue 1 gets no message before the level has risen, so a later leader needs its recorded end.
     for member in (late, group.members[1], first):
-        member.stop()
-        member.binaries = BINARIES
         member.settings = [setting for setting in member.settings if not setting.startswith("maxFeatureLevel")]
-        member.start()
-        group.until("the member to be ready", lambda member=member: group.readiness(member)[0] == 200)
+        upgrade(group, member)
     group.until("the level to rise", lambda: group.leader().metric("gantry_state_feature_level") >= 9)
-    lead(group, group.members[1])
+    group.lead(group.members[1])
     assert send(group.members[1], "idle", 1, b"new") == COUNT
     group.converge()
     for member in group.members:
