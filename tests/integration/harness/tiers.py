@@ -14,7 +14,7 @@ HEAVY = (
     "failover.*",
     "replay.*", "bucket-servers.*",
     "dledger.*", "light-queues.a-million-*", "configuration.written-back-*", "mirror.retries-*",
-    "mirror.pops-that-the-source-keeps-in-rocksdb",
+    "mirror.pops-that-the-source-keeps-in-rocksdb", "upgrade.timers-of-a-store-*",
     "apache-engine.*", "apache-store.*", "mirror.from-apache", "quick-start.from-rocketmq",
     "topics.many-at-a-nameserver-of-apache", "*.the-leader-is-killed-again-and-again", "faults.java-client",
     "faults.members-join-and-leave", "faults.leader-killed-*", "mirror.killed-and-with-a-new-leader",
