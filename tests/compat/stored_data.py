@@ -124,7 +124,7 @@ def raise_feature_level(folder):
 
 def check(folder, release, rebuild_queues):
     unpack(release / "store.tar.gz", folder)
-    if rebuild_queues:  # as docs/internals/formats/raft-files.md describes
+    if rebuild_queues:  # as docs/operations/disks.md describes
         if release.name == "e48fb80":  # only its consume queues have the end offsets of empty queues
             raise_feature_level(folder)
         shutil.rmtree(folder / "store/consumequeue")

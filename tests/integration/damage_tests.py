@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Torn and flipped bytes in every kind of file: detected, named, never served; the rest is kept."""
 import random
+import shutil
 import struct
 
 from harness.broker import Load, StartError, check_acked, read_queue
 from harness.runner import test
+from page import ROOT
 from wire import remoting
 
 
@@ -16,6 +18,17 @@ def written_store(context, messages=2000, *settings):
     load.run(messages)
     load.drain()
     return broker, load.acked
+
+
+def assert_refuses_to_start(broker, message):
+    """Operators search the manual for the message, so the page must quote it."""
+    assert f"`{message}`" in (ROOT / "docs/operations/disks.md").read_text()
+    try:
+        broker.start()
+    except StartError as error:
+        assert message in error.output, error.output
+        return
+    raise AssertionError(f"the broker started instead of reporting {message!r}")
 
 
 def log_files(broker):
@@ -123,14 +136,10 @@ def derived(context):
     queue_file.write_bytes(rng.randbytes(2000) + keep[2000:])
     checkpoint = broker.store / "raft" / "checkpoint"
     checkpoint.write_bytes(rng.randbytes(8192))
-    try:
-        broker.start()
-    except StartError as error:
-        assert "checkpoint" in error.output, error.output
-        checkpoint.unlink()  # what the message asks for: everything derived is rebuilt from the log
-        for path in sorted((broker.store / "consumequeue").rglob("*"), reverse=True):
-            path.unlink() if path.is_file() else path.rmdir()
-        broker.start()
+    assert_refuses_to_start(broker, "raft/checkpoint: neither slot is valid")
+    checkpoint.unlink()
+    shutil.rmtree(broker.store / "consumequeue")
+    broker.start()
     check_acked(broker, "Rot", acked)
     broker.stop()
     for run in (broker.store / "keyindex").iterdir():
@@ -158,9 +167,4 @@ def hard_state(context):
     broker.stop()
     path = broker.store / "raft" / "hardstate"
     path.write_bytes(b"\x01" * 8192)
-    try:
-        broker.start()
-    except StartError as error:
-        assert "hardstate" in error.output and "valid" in error.output, error.output
-        return
-    raise AssertionError("a broker started without knowing its term")
+    assert_refuses_to_start(broker, "raft/hardstate: neither slot is valid")
