@@ -26,9 +26,7 @@ Result<void> report_step(const Migration& migration, std::string_view next) {
 
 // Fails if a source holds anything. The result changes when a message arrives or a source leaves.
 Result<std::map<std::string, std::int64_t>> check_drained(Migration& migration) {
-  if (migration.sources.empty())
-    return migration_refused(
-        "no broker to drain is registered; one that is down may still hold messages");
+  GANTRY_TRY(migration.require_sources());
   if (migration.targets.empty())
     return migration_refused("the cluster would be left without brokers");
   for (const MigrationSet& target : migration.targets) {
@@ -114,6 +112,7 @@ Outcome run_step(Context& context, const MigrationOptions& options, MigrationSte
 }
 
 Result<void> copy_step(Migration& migration) {
+  GANTRY_TRY(migration.require_sources());
   GANTRY_TRY(check_copy(migration));
   GANTRY_TRY(copy_metadata(migration));
   BroadcastGroups groups = find_broadcast_groups(migration);

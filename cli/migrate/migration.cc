@@ -93,6 +93,12 @@ std::vector<const client::SetTables*> Migration::source_tables() const {
   return tables;
 }
 
+Result<void> Migration::require_sources(std::string_view advice) const {
+  if (!sources.empty()) return {};
+  return migration_refused(fmt::format(
+      "no broker to drain is registered; one that is down may still hold messages{}", advice));
+}
+
 Result<void> Migration::refresh_offsets(MigrationSet& set) const {
   auto offsets = GANTRY_TRY(broker(set).consumer_offsets());
   offsets.merge(set.offsets);  // keeps the subscriptions without a commit

@@ -52,6 +52,8 @@ struct Migration {
   bool ignores(NameKind subject, std::string_view name) const {
     return options.ignored.has(subject, name);
   }
+  // Fails if no source is registered. A step would otherwise succeed without doing anything.
+  Result<void> require_sources(std::string_view advice = "") const;
   // Reads the offsets again.
   Result<void> refresh_offsets(MigrationSet& set) const;
   Result<GrpcProducers> grpc_producers(const MigrationSet& set) const;

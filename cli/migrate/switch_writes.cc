@@ -238,6 +238,14 @@ Result<void> check_targets_are_registered(const Migration& migration) {
   return {};
 }
 
+// Without its sources, an ordered topic would look drained.
+Result<void> check_sources_are_registered(const Migration& migration, const TopicOrder& order) {
+  if (order.ordered.empty()) return migration.require_sources();
+  if (migration.options.allows_reordering) return {};
+  return migration.require_sources(
+      ". Start it, or release the ordered topics that wait for it with --allow-reordering");
+}
+
 Result<void> check_order_is_decided(Migration& migration, const TopicOrder& order) {
   const MigrationOptions& options = migration.options;
   for (const auto& [topic, evidence] : order.ordered) {
@@ -324,6 +332,7 @@ Result<void> switch_writes(Migration& migration) {
   GANTRY_TRY(check_copy(migration));
   GANTRY_TRY(check_targets_are_registered(migration));
   const auto order = GANTRY_TRY(find_ordered_topics(migration));
+  GANTRY_TRY(check_sources_are_registered(migration, order));
   GANTRY_TRY(check_order_is_decided(migration, order));
   const OrderedTopics kept = migration.options.keeps_order ? order.ordered : OrderedTopics();
   client::Names moving = topics_to_move(migration);

@@ -12,7 +12,7 @@ from harness.runner import test
 from harness.tool import command
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
-from migration.cluster import BILLING, OldCluster, send
+from migration.cluster import BILLING, OldCluster, permissions, send
 from wire import remoting
 
 NO_CHECKS = "transactionTimeOut=3600000"
@@ -89,6 +89,15 @@ def changes(context):
     assert "writable-nowhere" in old.tool("migrate", "finish", "--ignore=unread", status=1).stderr
     old.stop("old-a")
     until("the refusal", lambda: "no broker to drain" in old.tool("migrate", "finish", status=None).stderr)
+    for step in ("copy", "switch"):
+        assert "no broker to drain" in old.tool("migrate", step, status=1).stderr
+    # The ordered topic still waits on new-a for the messages of the old broker, which is down.
+    new.start()
+    until("the paused topic", lambda: permissions(old, "orders").get("new-a") == 1)
+    assert "with --allow-reordering" in old.tool("migrate", "switch", "--keep-order", "--settle=1", status=1).stderr
+    assert permissions(old, "orders")["new-a"] == 1
+    old.tool("migrate", "switch", "--allow-reordering")
+    until("the released topic", lambda: permissions(old, "orders")["new-a"] == 6)
 
 
 def check_rights_of_billing(broker):
