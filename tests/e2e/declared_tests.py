@@ -265,9 +265,11 @@ def backups():
         values = yaml.safe_load(
             example("docs/operations/backup.md", "schedule:", {"0 3 * * *": "* * * * *", "keep: 7": "keep: 1"})
         )
-        mq.change(values)
+        # The schedule starts later: its backup could replace the requested one before that is seen as Completed.
+        mq.change(managed.merged(values, {"backup": {"schedule": ""}}))
         here("apply", "-f", "-", text_in=example("docs/operations/backup.md", "kind: GantryBackup"))
         wait_for("gantrybackup/before-upgrade", "Ready", "Completed")
+        mq.change(values)
         wait_for("gantrybackup/before-upgrade", "Ready", "Expired")
         mq.change({"backup": {"schedule": ""}})
         expect(mq.status()["lastBackup"]["name"].startswith(f"{PREFIX}-backup-"), mq.status())
