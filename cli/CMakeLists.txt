@@ -118,6 +118,7 @@ gantry_library(NAME cli
     migrate/migration_status.cc
     migrate/old_queues.cc
     migrate/ordered_topics.cc
+    migrate/recorded_sets.cc
     migrate/switch_writes.cc
     migrate/target_settings.cc
     mirror/mirror.cc

@@ -10,6 +10,7 @@
 #include "cli/common/text.h"
 #include "cli/migrate/arrivals.h"
 #include "cli/migrate/holdings.h"
+#include "cli/migrate/recorded_sets.h"
 #include "cli/migrate/steps.h"
 
 namespace gantry::cli {
@@ -27,6 +28,7 @@ Result<void> report_step(const Migration& migration, std::string_view next) {
 // Fails if a source holds anything. The result changes when a message arrives or a source leaves.
 Result<std::map<std::string, std::int64_t>> check_drained(Migration& migration) {
   GANTRY_TRY(migration.require_sources());
+  GANTRY_TRY(require_no_missing_source(migration));
   if (migration.targets.empty())
     return migration_refused("the cluster would be left without brokers");
   for (const MigrationSet& target : migration.targets) {
@@ -63,6 +65,7 @@ Result<void> retire_sources(Migration& migration) {
   std::string names;
   for (const MigrationSet& source : later.sources) {
     GANTRY_TRY(later.set_retired(source, true));
+    forget_set(later, source);
     names += ' ' + source.name;
   }
   return report_step(migration, "stop the drained brokers:" + names);
@@ -107,7 +110,10 @@ Outcome run_step(Context& context, const MigrationOptions& options, MigrationSte
   auto migration = GANTRY_TRY(Migration::read(context, options));
   const bool copies = step != show_migration && step != retire_sources;
   GANTRY_TRY(check_ignored_names(migration, copies));
+  if (copies) record_sets(migration);
   GANTRY_TRY(step(migration));
+  if (copies && !migration.missing_sources.empty())
+    context.warn("repeat this step after you " + missing_source_remedy(migration));
   return {};
 }
 

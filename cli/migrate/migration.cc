@@ -8,6 +8,7 @@
 #include "cli/common/command_line.h"
 #include "cli/common/text.h"
 #include "cli/common/wait.h"
+#include "cli/migrate/recorded_sets.h"
 #include "protocol/codes.h"
 #include "state/system_topics.h"
 
@@ -83,6 +84,7 @@ Result<Migration> Migration::read(Context& context, const MigrationOptions& opti
   if (migration.sources.empty() && migration.targets.empty()) {
     return make_error(ErrorCode::kNotFound, "no broker of the cluster is registered");
   }
+  migration.missing_sources = GANTRY_TRY(find_missing_sources(migration, cluster));
   return migration;
 }
 

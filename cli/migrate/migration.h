@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two sides of a live migration (docs/internals/adr/0050-live-migration.md). All state is read
-// from the brokers, so every step can be repeated.
+// from the servers, so every step can be repeated.
 #pragma once
 
 #include <algorithm>
@@ -73,6 +73,7 @@ struct Migration {
   Context& context;
   const MigrationOptions& options;
   std::vector<MigrationSet> sources{}, targets{};
+  client::Names missing_sources{};  // recorded by an earlier step, but not registered now
   client::Names silent_clients{};
 };
 

@@ -11,6 +11,7 @@
 #include "cli/migrate/arrivals.h"
 #include "cli/migrate/holdings.h"
 #include "cli/migrate/old_queues.h"
+#include "cli/migrate/recorded_sets.h"
 #include "cli/migrate/steps.h"
 #include "protocol/codes.h"
 
@@ -81,13 +82,20 @@ Result<void> add_source(const Migration& migration, const MigrationSet& source,
   return {};
 }
 
+bool has_held_topic(const Migration& migration) {
+  return std::ranges::any_of(migration.targets, [](const MigrationSet& target) {
+    return std::ranges::any_of(std::views::values(target.topics), is_held);
+  });
+}
+
 std::string next_for_brokers(const Migration& migration, const SourceStatus& status,
                              const Absences& absences) {
   const bool is_back = migration.options.is_back;
+  if (!migration.missing_sources.empty()) return missing_source_remedy(migration) + '.';
   if (migration.targets.empty())
     return is_back ? "start the RocketMQ brokers." : "add Gantry sets to this cluster.";
   std::string step = is_back ? "gantry migrate back" : "gantry migrate switch";
-  if (status.needs_switch) return step;
+  if (status.needs_switch) return step + (has_held_topic(migration) ? " --keep-order" : "");
   if (!absences.empty()) return "bring the clients that have not arrived to the new brokers.";
   if (!status.is_drained && status.has_topic_to_close)
     return step + ", which closes the drained topics, so that consumers leave their old queues.";
@@ -104,6 +112,7 @@ Result<void> show_migration(Migration& migration) {
   const auto order = GANTRY_TRY(find_ordered_topics(migration));
   SourceStatus status;
   status.needs_switch = !order.ordered.empty();
+  status.is_drained = migration.missing_sources.empty();
   for (const MigrationSet& source : migration.sources)
     GANTRY_TRY(add_source(migration, source, status));
   const auto absences = GANTRY_TRY(await_arrivals(migration, moved_topics(migration), {}));
@@ -112,7 +121,7 @@ Result<void> show_migration(Migration& migration) {
   for (const std::string& address : (*migration.context.name_server())->addresses()) {
     name_servers[address] = name_server_state(migration, address);
   }
-  const std::string next = status.needs_switch || !migration.sources.empty()
+  const std::string next = status.needs_switch || !status.is_drained || !migration.sources.empty()
                                ? next_for_brokers(migration, status, absences)
                            : migration.options.is_back
                                ? "nothing; the cluster has no Gantry broker."

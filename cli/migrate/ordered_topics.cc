@@ -81,8 +81,7 @@ Result<TopicOrder> find_ordered_topics(Migration& migration) {
   std::erase_if(found.ordered, [&](const auto& entry) { return !moving.contains(entry.first); });
   for (const MigrationSet& target : migration.targets) {
     for (const auto& [name, topic] : target.topics) {
-      if (is_held(topic))
-        found.ordered[name] = "its move has begun, and its consumers wait for the end";
+      if (is_held(topic)) found.ordered[name] = "its consumers wait for an unfinished move";
     }
   }
   for (auto& [group, topics] : topics_by_group) {

@@ -7,6 +7,7 @@
 #include "cli/migrate/arrivals.h"
 #include "cli/migrate/holdings.h"
 #include "cli/migrate/old_queues.h"
+#include "cli/migrate/recorded_sets.h"
 #include "cli/migrate/steps.h"
 
 namespace gantry::cli {
@@ -238,12 +239,13 @@ Result<void> check_targets_are_registered(const Migration& migration) {
   return {};
 }
 
-// Without its sources, an ordered topic would look drained.
+// Without one of its sources, an ordered topic would look drained too early.
 Result<void> check_sources_are_registered(const Migration& migration, const TopicOrder& order) {
   if (order.ordered.empty()) return migration.require_sources();
   if (migration.options.allows_reordering) return {};
-  return migration.require_sources(
-      ". Start it, or release the ordered topics that wait for it with --allow-reordering");
+  GANTRY_TRY(migration.require_sources(
+      ". Start it, or release the ordered topics that wait for it with --allow-reordering"));
+  return require_no_missing_source(migration);
 }
 
 Result<void> check_order_is_decided(Migration& migration, const TopicOrder& order) {
@@ -341,7 +343,9 @@ Result<void> switch_writes(Migration& migration) {
 
   GANTRY_TRY(copy_metadata(migration));
   for (const MigrationSet& target : migration.targets) {
-    if (target.is_retired()) GANTRY_TRY(migration.set_retired(target, false));
+    if (!target.is_retired()) continue;
+    record_set(migration, target);
+    GANTRY_TRY(migration.set_retired(target, false));
   }
   if (!moving.empty()) GANTRY_TRY(open_for_consumers(migration, moving, kept));
   for (const auto& [topic, evidence] : order.ordered) moving.insert(topic);

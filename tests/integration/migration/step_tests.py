@@ -12,7 +12,7 @@ from harness.runner import test
 from harness.tool import command
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
-from migration.cluster import BILLING, OldCluster, permissions, send
+from migration.cluster import BILLING, OldCluster, commit, permissions, send
 from wire import remoting
 
 NO_CHECKS = "transactionTimeOut=3600000"
@@ -82,6 +82,7 @@ def changes(context):
             while running.poll() is None:
                 send(client, "orders")
             assert "a producer still sends to the old queues of orders" in running.stderr.read()
+        assert old.status()["next"] == "gantry migrate switch --keep-order"
         assert b'"writeQueueNums":8' in of_new.call(request_codes.GET_TOPIC_CONFIG, {"topic": "orders"}).body
     new.stop()
     old.add_gantry("new-b")
@@ -89,6 +90,7 @@ def changes(context):
     assert "writable-nowhere" in old.tool("migrate", "finish", "--ignore=unread", status=1).stderr
     old.stop("old-a")
     until("the refusal", lambda: "no broker to drain" in old.tool("migrate", "finish", status=None).stderr)
+    assert old.status()["next"].startswith("start broker old-a")
     for step in ("copy", "switch"):
         assert "no broker to drain" in old.tool("migrate", step, status=1).stderr
     # The ordered topic still waits on new-a for the messages of the old broker, which is down.
@@ -98,6 +100,36 @@ def changes(context):
     assert permissions(old, "orders")["new-a"] == 1
     old.tool("migrate", "switch", "--allow-reordering")
     until("the released topic", lambda: permissions(old, "orders")["new-a"] == 6)
+
+
+@test("migrate.a-broker-that-is-down-is-not-drained")
+def broker_down(context):
+    old = OldCluster(context, "apache", brokers=("old-a", "old-b"))
+    new = [old.add_gantry(name) for name in ("new-a", "new-b")]
+    for name, consumed in (("old-a", 1), ("old-b", 0)):
+        with old.connect(name) as client:
+            create_topic(client, "orders", 1)
+            send(client, "orders")
+            commit(client, "billing", "orders", consumed)
+    keep_order = ("--keep-order", "--ordered=orders", "--settle=1")
+    old.tool("migrate", "copy")
+    old.stop("old-b")
+    until("the advice", lambda: old.status()["next"].startswith("start broker old-b"))
+    assert "start broker old-b" in old.tool("migrate", "switch", *keep_order, status=1).stderr
+    assert permissions(old, "orders") == {"old-a": 6, "new-a": 0, "new-b": 0}
+    assert "start broker old-b" in old.tool("migrate", "switch", "--allow-reordering", "--settle=1").stderr
+    assert not old.status()["drained"]
+    assert "start broker old-b" in old.tool("migrate", "finish", "--settle=1", status=1).stderr
+
+    old.tool("kv", "delete", "GANTRY_MIGRATION", "old-b")
+    old.tool("migrate", "finish", "--settle=1")
+    new[1].stop()
+    until("the advice", lambda: old.status("--back")["next"].startswith("start broker new-b"))
+    assert "start broker new-b" in old.tool("migrate", "back", *keep_order, status=1).stderr
+    old.tool("kv", "get", "GANTRY_MIGRATION", "old-a", status=3)  # retired, so it may be stopped
+    old.tool("migrate", "back", "--allow-reordering", "--settle=1")
+    old.stop("old-a")
+    until("the advice", lambda: old.status()["next"].startswith("start broker old-a"))
 
 
 def check_rights_of_billing(broker):
