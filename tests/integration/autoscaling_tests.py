@@ -165,6 +165,7 @@ def scale(context):
         return [float(lag) for lag in re.findall(r"^gantry_operator_group_lag_messages\{.*\} (\S+)", sets.page("/metrics"), re.M)]
 
     until("their start offsets", lambda: sets.object("scaledobjects", max(groups)), 600)
+    leaders = {name: sets[name] for name in leaders}  # brokers close connections that have been idle for two minutes
     for group in groups:
         for leader in leaders.values():
             leader.send(group, "one")
