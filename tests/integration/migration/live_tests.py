@@ -160,6 +160,9 @@ def pinned(context):
     with old.connect() as client:
         create_topic(client, "pinned", 2)
     Clients(context, old, "java5", ("pinned",), sends=False)
+    with old.connect() as client:  # neither step waits for a group that no broker knows
+        group = {"consumerGroup": "pinned"}
+        until("its heartbeat", lambda: client.call(request_codes.GET_CONSUMER_CONNECTION_LIST, group).code == 0, 90)
     old.add_gantry("new-a")
     old.tool("migrate", "switch", SETTLE)
     said = old.tool("migrate", "back", "--settle=10s", status=1).stderr
