@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Brokers with their sidecars before an API server made by the test: the leader label, and the drain."""
+import itertools
 import os
 import re
 import signal
@@ -77,8 +78,11 @@ def follows(context):
         leader = target
     print(f"  hand-over until the label is right: typical {1000 * sorted(delays)[len(delays) // 2]:.0f} ms, worst {1000 * max(delays):.0f} ms")
     assert max(delays) < FOLLOWS_SECONDS, delays
-    patches = len([r for r in api.requests if r[1] == "PATCH" and r[0] == r[2]])
-    assert patches == 1 + 2 * len(delays), f"{patches} changes for {len(delays)} hand-overs"
+    # The new leader's sidecar may remove the old label first, and then the old leader's patch comes later or not at all.
+    with api.lock:
+        changes = len(list(itertools.groupby(names for _, names in api.history)))
+        patches = len([r for r in api.requests if r[1] == "PATCH" and r[0] == r[2]])
+    assert patches <= changes == 1 + 2 * len(delays), f"{changes} changes and {patches} patches for {len(delays)} hand-overs"
 
     killed, began = leader, time.monotonic()
     killed.kill()
