@@ -23,8 +23,7 @@ Outcome change_brokers(Context& context, AdminFlags& flags,
   if (!address && !cluster) return bad_usage("-b (--brokerAddr) or -c (--clusterName) is required");
   std::string lines;
   const auto attempt = [&]() -> Outcome {
-    const auto nodes =
-        GANTRY_TRY(address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.brokers());
+    const auto nodes = GANTRY_TRY(address ? only_broker(*address) : context.brokers());
     lines.clear();
     for (const BrokerNode& node : nodes) {
       if (!address && (node.cluster != *cluster || !(node.master() || with_slaves))) continue;

@@ -9,12 +9,18 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "cli/common/context.h"
 #include "cli/common/text.h"
 #include "cli/compat/admin_flags.h"
 
 namespace gantry::cli {
+
+// The broker that -b names, in the place of a cluster's brokers.
+inline std::vector<BrokerNode> only_broker(const std::string& address) {
+  return {{{}, {}, 0, address}};
+}
 
 // admin_changes.cc
 Outcome admin_update_topic(Context& context, AdminFlags& flags);

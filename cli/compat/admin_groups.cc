@@ -73,8 +73,7 @@ Outcome admin_consumer_connection(Context& context, AdminFlags& flags) {
   const std::string group = flags.require("-g", "--consumerGroup");
   const auto address = flags.take("-b", "--brokerAddr");
   GANTRY_TRY(flags.check());
-  const auto masters =
-      GANTRY_TRY(address ? std::vector<BrokerNode>{{{}, {}, 0, *address}} : context.masters());
+  const auto masters = GANTRY_TRY(address ? only_broker(*address) : context.masters());
   for (const BrokerNode& node : masters) {
     const auto online = context.broker(node.address).consumers(group);
     if (!online && online.error().code == ErrorCode::kNotFound) continue;

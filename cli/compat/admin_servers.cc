@@ -21,7 +21,7 @@ std::expected<std::vector<BrokerNode>, Failure> chosen_brokers(Context& context,
   const auto address = flags.take("-b", "--brokerAddr"),
              cluster = flags.take("-c", "--clusterName");
   GANTRY_TRY(flags.check());
-  if (address) return std::vector<BrokerNode>{{{}, {}, 0, *address}};
+  if (address) return only_broker(*address);
   auto nodes = context.brokers();
   if (!nodes) return nodes;
   std::erase_if(*nodes,

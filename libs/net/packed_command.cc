@@ -30,7 +30,6 @@ std::uint32_t size32(const auto& range) {
   return static_cast<std::uint32_t>(range.size());
 }
 
-// With g++ 12, std::ranges::copy would copy byte by byte.
 char* put_text(char* at, std::string_view text) { return at + text.copy(at, text.size()); }
 
 std::string_view take_text(std::string_view& from, std::size_t bytes) {

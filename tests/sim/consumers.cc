@@ -138,8 +138,8 @@ void Consumers::heartbeat(int client, SimulatedBroker& broker) {
   channel.client_id = name(client);
   channel.address = "127.0.0.1:1";
   // If it is refused, the next one follows.
-  broker.messaging.clients.take_heartbeat(std::move(channel), {}, heartbeat_of(name(client)),
-                                          [](bool) {});
+  (void)broker.messaging.clients.take_heartbeat(std::move(channel), {}, heartbeat_of(name(client)),
+                                                [](bool) {});
 }
 
 // Queues belong to the clients that the leader knows, in turn.
@@ -189,7 +189,7 @@ void Consumers::commit(int client) {
   for (const auto& [queue, claim] : clients_[static_cast<std::size_t>(client)].claims) {
     if (!claim.known) continue;
     ask_leader(cluster_, [at = queue, next = claim.next](SimulatedBroker& broker) {
-      broker.messaging.offsets.commit({kGroup, at.topic, at.id}, next, {}, /*one_way=*/false);
+      (void)broker.messaging.offsets.commit({kGroup, at.topic, at.id}, next, {}, /*one_way=*/false);
     });
   }
 }
@@ -249,7 +249,7 @@ void Consumers::pull(int client, const Queue& queue) {
       reply(cluster_, [this, ticket, batch] { process(ticket, batch); });
     });
     // A refusal is like no answer: the client pulls again when the time for it is over.
-    broker.messaging.pulls.pull(std::move(pull));
+    (void)broker.messaging.pulls.pull(std::move(pull));
   };
   Node& any = cluster_.node(
       static_cast<int>(cluster_.world.random(static_cast<std::int64_t>(cluster_.nodes().size()))));

@@ -144,7 +144,7 @@ void LiteClients::take(SimulatedBroker& broker, std::size_t client) {
     return true;
   };
   // A refusal is like no answer.
-  broker.messaging.pops.pop(std::move(request), {}, {}, popped);
+  (void)broker.messaging.pops.pop(std::move(request), {}, {}, popped);
 }
 
 void LiteClients::note(const state::QueueKey& of, const protocol::RecordView& record,

@@ -56,7 +56,7 @@ void Takers::take(int client) {
       return is_there;
     };
     // A refusal is like no answer.
-    broker.messaging.pops.pop(std::move(request), {}, {}, popped);
+    (void)broker.messaging.pops.pop(std::move(request), {}, {}, popped);
   });
   cluster_.world.at(cluster_.world.random(kTakerPauseUs), [this, client] { take(client); });
 }

@@ -62,7 +62,7 @@ TEST_F(RouteAnswersTest, CachedRouteIsNeverStale) {
   EXPECT_TRUE(fresh() && cached());
   table.wipe_write_perm("broker-a");
   EXPECT_TRUE(fresh() && cached());
-  table.register_topic("T", {QueueData{"broker-a", 1, 1, 6, 0}});
+  ASSERT_TRUE(table.register_topic("T", {QueueData{"broker-a", 1, 1, 6, 0}}));
   EXPECT_TRUE(fresh() && cached());
   table.channel_closed(2);
   EXPECT_TRUE(fresh() && cached());

@@ -273,14 +273,14 @@ Result<std::unique_ptr<BlockingClient>> BlockingClient::connect(const std::strin
 }
 
 Result<protocol::Command> BlockingClient::call(protocol::Command request, milliseconds timeout) {
-  Result<protocol::Command> response;
+  std::optional<Result<protocol::Command>> response;
   featuresim::suspend([&](const featuresim::Wake& wake) {
     impl_->client.call(impl_->address, std::move(request), timeout, [&response, wake](auto result) {
-      response = std::move(result);
+      response.emplace(std::move(result));
       wake();
     });
   });
-  return response;
+  return std::move(response).value();
 }
 
 }  // namespace gantry::net
