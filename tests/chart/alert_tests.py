@@ -4,7 +4,7 @@ import re
 import tempfile
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 
 from harness import helm, metric_names, promtool
 from suite import expect, test

@@ -6,7 +6,7 @@ import functools
 import json
 import re
 
-import yaml
+from libraries import yaml
 
 import alert_tests
 from harness import promtool, scraped

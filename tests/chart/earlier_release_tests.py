@@ -4,7 +4,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 from harness import added_values, helm
 from suite import expect, test
 

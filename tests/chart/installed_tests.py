@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Values against what is installed and what the cluster has, with helm's own `lookup`."""
-import yaml
+from libraries import yaml
 
 from harness import fake_api, helm
 from suite import expect, test

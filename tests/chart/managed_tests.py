@@ -3,7 +3,7 @@
 
 import re
 
-import yaml
+from libraries import yaml
 from harness import cluster_schema, fake_api, helm
 from suite import expect, test
 

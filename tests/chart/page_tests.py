@@ -4,7 +4,7 @@ import re
 import subprocess
 
 import dashboards
-import yaml
+from libraries import yaml
 from harness import config_schema, helm, metric_names, values_page
 from suite import expect, test
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """How much security a release gets if its values do not say, by what is installed."""
-import yaml
+from libraries import yaml
 
 from harness import fake_api, helm
 from installed_tests import CLASSES, SET, expect_all

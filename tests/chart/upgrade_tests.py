@@ -4,7 +4,7 @@
 import itertools
 import json
 
-import yaml
+from libraries import yaml
 from harness import helm
 from managed_tests import EVERYTHING
 from site_tests import WEST

@@ -4,7 +4,7 @@
 import json
 import time
 
-import yaml
+from libraries import yaml
 from harness import client_image, cluster, managed, nodes, release
 from harness.load import JAVA, PAUSE_MS, Client, until, wait_until_received
 from harness.managed import PREFIX, gantry, here, under_load, wait_for

@@ -6,7 +6,7 @@ import tempfile
 import time
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 from harness import bucket, client_image, cluster, managed, release
 from harness.load import until
 from harness.managed import PREFIX, gantry, here, secret, wait_for

@@ -5,7 +5,7 @@ import contextlib
 import json
 import time
 
-import yaml
+from libraries import yaml
 
 from harness import cluster, managed, release
 from harness.load import until

@@ -7,7 +7,7 @@ import tempfile
 import time
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 from fault_tests import namespaced, scene
 from harness import client_image, cluster, release
 from harness.load import delete_pods, until

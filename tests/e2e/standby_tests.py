@@ -3,7 +3,7 @@
 
 import json
 
-import yaml
+from libraries import yaml
 from harness import bucket, managed, nodes, outside
 from harness.load import until
 from harness.shell import run, say

@@ -5,7 +5,7 @@ import json
 import subprocess
 import time
 
-import yaml
+from libraries import yaml
 from harness import bucket, managed, release
 from harness.load import until
 from harness.shell import environment, kubectl, run

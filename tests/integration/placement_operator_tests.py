@@ -5,7 +5,7 @@ import re
 import time
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 from harness.placement import Sets
 from harness.runner import test
 from harness.wait import until

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 
 from harness import helm
 

@@ -6,7 +6,7 @@ import json
 import re
 import textwrap
 
-import yaml
+from libraries import yaml
 
 from harness import helm
 

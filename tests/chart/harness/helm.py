@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-import yaml
+from libraries import yaml
 
 from suite import Failure, Skip
 

@@ -2,7 +2,7 @@
 """docs/reference/kubernetes-values.md, made from values.yaml and values.schema.json."""
 import json
 
-import yaml
+from libraries import yaml
 
 from harness import helm
 

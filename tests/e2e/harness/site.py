@@ -6,7 +6,7 @@ import contextlib
 import json
 import uuid
 
-import yaml
+from libraries import yaml
 
 from harness import managed, nodes
 from harness.load import until
