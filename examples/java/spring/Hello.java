@@ -33,7 +33,7 @@ public class Hello implements RocketMQListener<String>, RocketMQPushConsumerLife
 
     @Override
     public void onMessage(String text) {
-        System.out.println("received: " + text);
+        IO.println("received: " + text);
         if (text.equals(TEXT)) ARRIVED.countDown();
     }
 }
