@@ -93,7 +93,7 @@ class Nats(Peer):
     def prepare(self):
         programs = install.CACHE / "nats-2.15"
         if not (programs / "nats").exists():
-            install.need_tool("go", "golang-go")
+            install.need_go()
             for module in NATS_MODULES:
                 _run("go", "install", module, env={**os.environ, "GOBIN": str(programs)})
         self.bench = [programs / "nats", "--server", self.address, "bench", "js"]

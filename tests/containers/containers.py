@@ -75,12 +75,12 @@ def project(file):
 @functools.cache
 def prepared(folder):
     """A copy of the example with its dependencies, and the command that runs it."""
-    tool, commands = {
-        "java": (("mvn", "maven"), example("examples/README.md", "mvn")),
-        "go": (("go", "golang-go"), example("examples/README.md", "go run")),
-        "python": (("pip3", "python3-pip"), example("examples/README.md", "pip")),
+    commands = {
+        "java": example("examples/README.md", "mvn"),
+        "go": example("examples/README.md", "go run"),
+        "python": example("examples/README.md", "pip"),
     }[folder.partition("/")[0]]
-    install.need_tool(*tool)
+    install.need_tool("mvn", "maven")
     copy = shutil.copytree(ROOT / "examples" / folder, ROOT / "build/examples" / folder, dirs_exist_ok=True)
     *set_up, command = commands.splitlines()
     run("bash", "-ec", "\n".join(set_up), cwd=copy)

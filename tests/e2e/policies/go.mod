@@ -1,6 +1,6 @@
 module gantry.test/policies
 
-go 1.24.0
+go 1.27
 
 require (
 	github.com/cloudnativelabs/kube-router/v2 v2.1.0

@@ -22,7 +22,7 @@ class InstallError(Exception):
 
 
 class NoToolchain(InstallError):
-    """A client needs a newer compiler than this machine, or Debian 12, has."""
+    """A client needs a newer compiler than this machine has."""
 
 
 def _run(command, **options):
@@ -74,7 +74,7 @@ def need_tool(program, *packages):
 @_one_at_a_time
 def jars(name):
     """The class path entry of poms/<name>.xml, fetched from Maven Central when absent."""
-    need_tool("javac", "openjdk-17-jdk-headless", "default-jdk-headless")
+    _need_version(["javac", "--version"], (25, 0))
     pom = HERE / "poms" / f"{name}.xml"
     target = CACHE / name
     mark = CACHE / f"{name}.fetched"
@@ -108,6 +108,7 @@ def java_classes(name, folders):
     if not mark.exists() or mark.read_text() != digest:
         shutil.rmtree(target, ignore_errors=True)
         target.mkdir(parents=True)
+        # The classes also run in pods with Debian's JRE, and inside frameworks that cannot read newer class files.
         _run(["javac", "-nowarn", "-Xlint:none", "-encoding", "UTF-8", "--release", "11",
               "-cp", class_path, "-d", str(target)] + [str(p) for p in sources])
         mark.write_text(digest)
@@ -117,7 +118,7 @@ def java_classes(name, folders):
 @_one_at_a_time
 def go_program(name=""):
     """The program of go/, or of the folder `name` in it; statically linked."""
-    need_tool("go", "golang-go")
+    need_go()
     target = CACHE / f"go-{name or 'interop'}"
     environment = dict(os.environ, GOFLAGS="-mod=readonly -buildvcs=false", GOTOOLCHAIN="local",
                        CGO_ENABLED="0")
@@ -129,6 +130,10 @@ def _need_version(command, oldest):
     found = shutil.which(command[0]) and re.search(r"(\d+)\.(\d+)", subprocess.run(command, capture_output=True, text=True).stdout)
     if not found or tuple(map(int, found.groups())) < oldest:
         raise NoToolchain(f"it needs {command[0]} {oldest[0]}.{oldest[1]} or later")
+
+
+def need_go():
+    _need_version(["go", "version"], (1, 27))
 
 
 def _built_agent(language, command, source=None):
@@ -148,7 +153,6 @@ def _built_agent(language, command, source=None):
 @_one_at_a_time
 def python_packages():
     """The folder of the official Python client, with what it needs."""
-    need_tool("pip3", "python3-pip")
     return str(_built_agent("python", PIP_INSTALL))
 
 
@@ -157,7 +161,6 @@ def cpp_client():
     """The folder of the official C++ client, which Apache publishes inside a Python package."""
     if platform.machine() != "x86_64":
         raise NoToolchain("it was published for x86-64 only")
-    need_tool("pip3", "python3-pip")
     return str(_built_agent("cpp", PIP_INSTALL, HERE / "cpp" / "package"))
 
 
@@ -176,10 +179,10 @@ def agent(language):
     if language == "python":
         return [sys.executable, f"{python_packages()}/agent.py"]
     if language == "node":
-        _need_version(["npm", "--version"], (8, 0))
+        _need_version(["node", "--version"], (26, 0))
         return ["node", _built_agent("node", ["npm", "install", "--no-audit", "--ignore-scripts"]) / "agent.js"]
     if language == "go":
-        _need_version(["go", "version"], (1, 25))
+        need_go()
         return [_built_agent("go", ["go", "build", "-mod=readonly", "-buildvcs=false", "-o", "agent"]) / "agent"]
-    _need_version(["cargo", "--version"], (1, 88))
+    _need_version(["cargo", "--version"], (1, 100))
     return [_built_agent("rust", ["cargo", "build", "--target-dir", "target"]) / "target/debug/agent"]

@@ -32,7 +32,7 @@ def command(kind, code, folder):
         source = folder / f"{name}.java"
         source.write_text(code)
         return ["java", "-XX:TieredStopAtLevel=1", f"-Duser.home={folder}", "-cp", install.jars("java5"), str(source)]
-    install.need_tool("go", "golang-go")
+    install.need_go()
     for name in ("go.mod", "go.sum"):
         shutil.copy(install.HERE / "go" / name, folder)
     (folder / "main.go").write_text(code)
