@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(gantry VERSION 0.2.0 LANGUAGES CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
@@ -9,6 +9,7 @@ include(GantryDependencies)
 include(GantryPrecompiled)
 include(GantryUnity)
 include(GantryTargets)
+include(GantryRuntime)
 gantry_precompile(NAME gantry_headers HEADERS ${GANTRY_COMMON_HEADERS} LINK fmt::fmt)
 
 add_subdirectory(libs)
@@ -24,9 +25,8 @@ add_subdirectory(operator)
 set(products gantry gantry-broker gantry-namesrv gantry-operator gantry-cluster-operator gantry-sidecar gantry-compat)
 add_custom_target(products DEPENDS ${products})
 # Each is an install component: `cmake --install build/release --component gantry`.
-include(GNUInstallDirs)
 foreach(product IN LISTS products)
-  install(TARGETS ${product} RUNTIME COMPONENT ${product})
+  gantry_install(${product})
 endforeach()
 
 if(GANTRY_TESTS)

@@ -8,11 +8,13 @@ ARG BASE=debian:bookworm-slim
 ARG RUNTIME=${BASE}
 ARG WARM=tools
 
-# What a build needs. Made anew only when the list of packages changes.
+FROM mambaorg/micromamba:2 AS micromamba
+
+# What a build needs. Made anew only when the list of packages or the toolchain changes.
 FROM ${BASE} AS tools
 # A value that no build had before makes everything anew.
 ARG REBUILD=
-# What the programs are for: amd64 (x86-64, level v2), or arm64, for which Debian's cross compiler builds.
+# What the programs are for: amd64 (x86-64, level v2), or arm64, for which a cross compiler builds.
 ARG ARCH=amd64
 ARG APT_MIRROR=
 ARG APT_SNAPSHOT=false
@@ -30,6 +32,14 @@ RUN /apt-sources; \
       "${image_packages[@]/%/:$ARCH}" > /dev/null; \
     rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb; \
     mkdir /ccache
+COPY --from=micromamba /bin/micromamba /etc/ssl/certs/ca-certificates.crt /opt/micromamba/
+COPY tools/dev/toolchain.sh /
+ENV GANTRY_TOOLCHAIN=/opt/toolchain PATH=/opt/toolchain/bin:$PATH
+RUN export PATH=$PATH:/opt/micromamba MAMBA_ROOT_PREFIX=/tmp/mamba MAMBA_SSL_VERIFY=/opt/micromamba/ca-certificates.crt; \
+    . /toolchain.sh; \
+    install_build_tools; \
+    [ "$ARCH" != arm64 ] || need_gcc aarch64 aarch64-linux-gnu-; \
+    rm -rf /tmp/mamba
 ENV CCACHE_DIR=/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 CCACHE_BASEDIR=/src
 
 # An earlier `build`, for what its compiler cache still knows. The default knows nothing.

@@ -266,4 +266,3 @@ target_include_directories(gantry_broker_app PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_broker_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")
 
 gantry_executable(NAME gantry-broker SRCS main.cc DEPS broker_app process)
-gantry_uses_stable_sort(gantry_broker_app)

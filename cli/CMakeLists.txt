@@ -151,7 +151,6 @@ if(GANTRY_SANITIZE)
   # Half of a build with sanitizers would go into the option parser and JSON.
   target_compile_options(gantry_cli PRIVATE -O0)
 endif()
-gantry_uses_stable_sort(gantry_cli)
 target_include_directories(gantry_cli PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gantry_cli PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")
 

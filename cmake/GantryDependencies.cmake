@@ -1,7 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # Third-party libraries, all from Debian 12.
+
+# CMake also searches its own prefix. If it comes from conda-forge, that has other builds of some libraries.
+file(REAL_PATH "${CMAKE_ROOT}/../.." cmake_prefix)
+if(EXISTS "${cmake_prefix}/conda-meta")
+  list(APPEND CMAKE_SYSTEM_IGNORE_PREFIX_PATH "${cmake_prefix}")
+endif()
 find_package(Threads REQUIRED)
-find_package(Boost 1.74 REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(Protobuf REQUIRED)

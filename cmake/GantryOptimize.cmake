@@ -10,6 +10,11 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT GANTRY_OPTIMIZE AND NOT GANTRY_IN
   set(GANTRY_COLD_UNITS backup bucket cli client cluster_operator_app config errors http json kube membership_client namesrv_app
                         operator_app otlp process sidecar_app broker_app_control broker_app_frontend_grpc_admin broker_app_frontend_http)
   list(JOIN GANTRY_COLD_UNITS "|" GANTRY_COLD_UNITS)
+  set(GANTRY_COLD_OPTIONS -O1)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    # -O2 implies these, and GCC refuses the precompiled header if a -m option differs.
+    list(APPEND GANTRY_COLD_OPTIONS -munroll-only-small-loops -mvzeroupper)
+  endif()
 endif()
 
 if(GANTRY_INSTRUMENT)

@@ -7,9 +7,25 @@ option(GANTRY_BENCH "Build the micro benchmarks (needs Google Benchmark)" OFF)
 option(GANTRY_WERROR "Treat warnings as errors, as the presets do" OFF)
 set(GANTRY_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined or thread")
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Gantry needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "See CONTRIBUTING.md, and delete ${CMAKE_BINARY_DIR} after you change the compiler.")
+endif()
+
+# Clang uses the standard library of the g++ on the PATH. By itself, it would choose Debian's older one.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  file(REAL_PATH "${gcc_folder}" gcc_folder)
+  set(GANTRY_GCC_OPTION "--gcc-install-dir=${gcc_folder}")
+  add_compile_options(${GANTRY_GCC_OPTION})
+  add_link_options(${GANTRY_GCC_OPTION})
+endif()
+
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
@@ -38,6 +54,10 @@ endif()
 # Invariants are checked in every build: a member that goes on with a broken one can spread the damage.
 add_compile_options(-UNDEBUG)
 
+# A libstdc++ that was configured for glibc 2.17, as conda-forge's is, times the waits of condition variables by the wall
+# clock. If that clock is set back, they last longer by the same amount.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+
 add_compile_options(-fno-omit-frame-pointer)
 if(GANTRY_SANITIZE)
   add_compile_options(-fsanitize=${GANTRY_SANITIZE} -fno-sanitize-recover=all)
@@ -54,14 +74,9 @@ if(GANTRY_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
-# g++ 12 gives false alarms for what std::string does inside: -Wrestrict for its operator+, the others
-# when <string> comes from the precompiled header, where it no longer counts as a header of the system.
 set(GANTRY_WARNINGS
     -Wall -Wextra -Wshadow -Wconversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual
     -Wimplicit-fallthrough)
 if(GANTRY_WERROR)
   list(APPEND GANTRY_WARNINGS -Werror)
-endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  list(APPEND GANTRY_WARNINGS -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread)
 endif()

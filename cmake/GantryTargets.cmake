@@ -17,13 +17,6 @@ function(_gantry_link target)
   endif()
 endfunction()
 
-# std::stable_sort of GCC 12's library uses what that library calls deprecated, and clang says so.
-function(gantry_uses_stable_sort target)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
-  endif()
-endfunction()
-
 function(gantry_library)
   cmake_parse_arguments(A "" "NAME" "SRCS;DEPS;LINK" ${ARGN})
   add_library(gantry_${A_NAME} STATIC ${A_SRCS})

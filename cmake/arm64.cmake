@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Toolchain file: Debian's compiler for arm64 and the libraries of its architecture, on x86-64.
+# Toolchain file: the cross compiler of tools/dev/toolchain.sh and Debian's libraries for arm64, on x86-64.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)

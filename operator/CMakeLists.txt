@@ -12,6 +12,8 @@ add_custom_command(
 add_library(gantry_scaler_proto STATIC "${SCALER_PROTO}.pb.cc" "${SCALER_PROTO}.grpc.pb.cc")
 target_include_directories(gantry_scaler_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(gantry_scaler_proto PUBLIC PkgConfig::GRPC protobuf::libprotobuf)
+# Debian 12's Abseil includes <ciso646>, which has a #warning.
+target_compile_options(gantry_scaler_proto PUBLIC "-Wno-$<IF:$<CXX_COMPILER_ID:GNU>,cpp,#warnings>")
 
 # Shared by both operators.
 gantry_library(NAME operator_resource SRCS common/custom_resource.cc DEPS base logging json kube)

@@ -5,4 +5,3 @@ gantry_library(NAME client
                     placement.cc pop_records.cc producer.cc set_tables.cc
                     pop_request.cc pull_consumer.cc pull_request.cc send_request.cc sites.cc topic_queues.cc
                DEPS base errors logging protocol net runtime)
-gantry_uses_stable_sort(gantry_client)

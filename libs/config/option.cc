@@ -29,14 +29,14 @@ constexpr std::array<Suffix, 13> kSizeSuffixes{{{"", 1},
                                                 {"k", kKi},
                                                 {"kb", kKi},
                                                 {"kib", kKi},
-                                                {"m", kKi* kKi},
-                                                {"mb", kKi* kKi},
-                                                {"mib", kKi* kKi},
-                                                {"g", kKi* kKi* kKi},
-                                                {"gb", kKi* kKi* kKi},
-                                                {"gib", kKi* kKi* kKi},
-                                                {"t", kKi* kKi* kKi* kKi},
-                                                {"tib", kKi* kKi* kKi* kKi}}};
+                                                {"m", kKi * kKi},
+                                                {"mb", kKi * kKi},
+                                                {"mib", kKi * kKi},
+                                                {"g", kKi * kKi * kKi},
+                                                {"gb", kKi * kKi * kKi},
+                                                {"gib", kKi * kKi * kKi},
+                                                {"t", kKi * kKi * kKi * kKi},
+                                                {"tib", kKi * kKi * kKi * kKi}}};
 
 constexpr std::array<Suffix, 5> kTimeSuffixes{
     {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}}};

@@ -198,3 +198,5 @@ def bill_of_materials():
     base = dict(line.split() for line in inside("dpkg-query", "-W", "-f", "${Package} ${Version}\\n").splitlines())
     added = set(inside("ls", "/var/lib/dpkg/status.d").split())
     expect(base.items() <= listed.items() and added <= listed.keys(), (base.items() - listed.items(), added - listed.keys()))
+    notice = inside("cat", "/usr/local/lib/gantry-broker/NOTICE")
+    expect(f"Version: {listed['gcc-runtime']}" in notice, notice)

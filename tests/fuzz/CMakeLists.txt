@@ -5,7 +5,7 @@
 #   Corpus: tests/fuzz/corpus/<n>/ and <n>.tar.xz. The target `fuzzers` builds all of them.
 add_custom_target(fuzzers)
 if(NOT GANTRY_FUZZ)
-  set(GANTRY_CLANG_INCLUDE_DIR /usr/lib/llvm-19/lib/clang/19/include CACHE PATH "Has fuzzer/FuzzedDataProvider.h")
+  set(GANTRY_CLANG_INCLUDE_DIR /usr/lib/llvm-22/lib/clang/22/include CACHE PATH "Has fuzzer/FuzzedDataProvider.h")
   add_compile_options(-O0 -idirafter "${GANTRY_CLANG_INCLUDE_DIR}")
   gantry_precompile(NAME gantry_fuzz_headers HEADERS ${GANTRY_COMMON_HEADERS} LINK fmt::fmt)
   add_library(gantry_fuzz_replay OBJECT replay_main.cc)

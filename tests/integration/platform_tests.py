@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 from driver import install
-from harness.broker import Load, StartError, check_acked, send_ext
+from harness.broker import BINARIES, Load, StartError, check_acked, send_ext
 from harness.disk import SmallDisk
 from harness.group import Group
 from harness.runner import Skip, test
@@ -155,3 +155,10 @@ def process_1(context):
                                   for task in Path(f"/proc/{inner}/task").iterdir()))
     os.kill(inner, signal.SIGTERM)
     assert broker.process.wait(30) == 128 + signal.SIGALRM
+
+
+@test("platform.timed-waits-ignore-the-wall-clock")
+def monotonic_waits(_):
+    """The sidecar waits only on the standard library's condition variables, which fall back to the wall clock silently."""
+    imports = subprocess.check_output(["nm", "--dynamic", "--undefined-only", BINARIES / "gantry-sidecar"], text=True)
+    assert "pthread_cond_clockwait" in imports and "pthread_cond_timedwait" not in imports, imports

@@ -5,6 +5,8 @@
 here_common=$(dirname "${BASH_SOURCE[0]}")
 # shellcheck source=tools/dev/packages.sh
 . "$here_common/packages.sh"
+# shellcheck source=tools/dev/toolchain.sh
+. "$here_common/toolchain.sh"
 
 os_release=${GANTRY_OS_RELEASE:-/etc/os-release} # tests name another file
 system_name() { sed -nE 's/^PRETTY_NAME="?([^"]*)"?$/\1/p' "$os_release" 2> /dev/null | grep . || uname -s; }
@@ -17,21 +19,20 @@ refuse_system() { # PACKAGE...
   {
     echo "dev: this is $(system_name), and ./dev installs packages only on Debian 12 and 13."
     echo "Install Docker, and ./dev run builds and runs Gantry in a container."
-    echo "Or install your system's equivalents of these Debian packages, and set GANTRY_NATIVE=1:"
+    echo "Or install GCC ${GCC%%.*}, CMake ${CMAKE%.*} and your system's equivalents of these Debian packages, and set GANTRY_NATIVE=1:"
     echo "$*" | fold -sw 100 | sed 's/^/  /'
   } >&2
   exit 1
 }
 
-# Installs the packages that are missing, and needs root only then. Concurrent commands take turns.
+# Installs the packages that are missing, and needs root only then. It also installs the compiler and CMake. Concurrent commands take turns.
 install_packages() { # PACKAGE...
   [ -z "${GANTRY_NATIVE:-}" ] || return 0
   is_supported_system || refuse_system "$@"
-  install_missing_packages "$@" 9< "$here_common/packages.sh"
+  { flock 9; install_missing_packages "$@"; install_build_tools; } 9< "$here_common/packages.sh"
 }
 
 install_missing_packages() { # PACKAGE...
-  flock 9
   local missing=()
   local p
   for p in "$@"; do
@@ -71,15 +72,21 @@ build() { # PRESET TARGET...
   ninja -C "build/$preset" "$@" >&2
 }
 
-# Unpacks an earlier commit and configures its build. Of the levels that pass the images' hardening check, -Og compiles
-# fastest.
+# Unpacks an earlier commit and configures its build, with Debian's compiler if it was written for that. Of the
+# levels that pass the images' hardening check, -Og compiles fastest.
 configure_earlier() { # COMMIT FOLDER
   mkdir -p "$2"
   git archive "$1" | tar -x -C "$2"
-  cmake -S "$2" --preset release -DGANTRY_TESTS=OFF -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
+  local compiler=/usr/bin/g++
+  [ ! -e "$2/tools/dev/toolchain.sh" ] || compiler=g++
+  cmake -S "$2" --preset release -DGANTRY_TESTS=OFF -DCMAKE_CXX_COMPILER="$compiler" -Wno-author \
+    -DCMAKE_CXX_FLAGS_{RELEASE,RELWITHDEBINFO}='-Og -w -march=x86-64-v2' >&2
 }
 
-install_for_tests() { install_packages "${build_packages[@]}" "${test_packages[@]}"; }
+install_for_tests() {
+  install_packages "${build_packages[@]}" "${test_packages[@]}"
+  [ -n "${GANTRY_NATIVE:-}" ] || { flock 9; install_test_tools; } 9< "$here_common/packages.sh"
+}
 
 sources() {
   git ls-files -co --exclude-standard '*.h' '*.cc' ':!:tests/interop'

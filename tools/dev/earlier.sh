@@ -13,6 +13,7 @@ if [ ! -e "$folder/bin/gantry" ]; then
   rm -rf "$folder/bin"
   configure_earlier "$commit" "$folder/source"
   ninja -C "$folder/source/build/release" gantry-broker gantry-namesrv gantry >&2
+  [ ! -d "$folder/source/build/release/lib" ] || cp -rL "$folder/source/build/release/lib" "$folder"
   mv "$folder/source/build/release/bin" "$folder/bin"
   rm -r "$folder/source"
 fi

@@ -101,7 +101,7 @@ fi
 # new ones take that of the last build.
 context_hash() {
   git ls-files -cos --exclude-standard -- Dockerfile .dockerignore CMakeLists.txt CMakePresets.json cmake libs \
-    namesrv broker cli sidecar operator charts/gantry tools/dev/packages.sh tools/image | awk '{print $NF}' | sort |
+    namesrv broker cli sidecar operator charts/gantry tools/dev/{packages,toolchain}.sh tools/image | awk '{print $NF}' | sort |
     while read -r file; do [ ! -f "$file" ] || sha256sum "$file"; done | sha256sum | cut -d' ' -f1
 }
 mkdir -p "$state"
@@ -119,6 +119,7 @@ else
 fi
 
 export DOCKER_BUILDKIT=0
+tools/image/micromamba
 docker build "${args[@]}" --target build --tag "gantry/build$suffix" . >&2
 echo "$hash" > "$state/context$suffix"
 echo "$warm" > "$state/warm$suffix"

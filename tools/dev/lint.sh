@@ -7,11 +7,12 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$here/../.."
 # shellcheck source=tools/dev/common.sh
 . "$here/common.sh"
-install_packages "${build_packages[@]}" "${test_packages[@]}" "${lint_packages[@]}"
+install_for_tests
+install_packages "${lint_packages[@]}"
 bad=0
 tools/cluster/install lint || bad=1
 
-sources | xargs -r clang-format-19 --dry-run -Werror > /tmp/format.$$ 2>&1 || {
+sources | xargs -r clang-format-22 --dry-run -Werror > /tmp/format.$$ 2>&1 || {
   echo "lint: not formatted (./dev fmt):"
   grep -oE '^[^:]+:[0-9]+' /tmp/format.$$ | cut -d: -f1 | sort -u
   bad=1
@@ -60,7 +61,7 @@ if [ -n "$files" ]; then
   ninja -C build/lint gantry_otlp_proto gantry_state_proto gantry_raft_transport_proto gantry_scaler_proto \
     gantry_wire_proto > /dev/null || bad=1
   # shellcheck disable=SC2086
-  printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-19 -p build/lint --quiet 2> /dev/null || bad=1
+  printf '%s\n' $files | xargs -r -P "$(nproc)" -n 1 clang-tidy-22 -p build/lint --quiet 2> /dev/null || bad=1
 fi
 
 # Some chart tests start the servers with the chart's configuration files.

@@ -93,7 +93,7 @@ case "${1:-help}" in
   package) install_for_tests; exec "$here/package.sh" ;;
   release) shift; install_for_tests; exec "$here/release.sh" "$@" ;;
   lint) exec "$here/lint.sh" ;;
-  fmt) install_packages clang-format-19; sources | xargs -r clang-format-19 -i ;;
+  fmt) install_packages clang-format-22; sources | xargs -r clang-format-22 -i ;;
   help | -h | --help) usage ;;
   *)
     echo "dev: unknown command '$1'" >&2

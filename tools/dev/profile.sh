@@ -7,7 +7,7 @@ cd "$here/../.."
 # shellcheck source=tools/dev/common.sh
 . "$here/common.sh"
 tree=build/instrumented
-archive=$PWD/cmake/profiles/$(uname -m)-gcc$(c++ -dumpversion).tar.xz
+archive=$PWD/cmake/profiles/$(uname -m)-gcc$(c++ -dumpversion | cut -d. -f1).tar.xz
 
 build release gantry gantry-namesrv
 build instrumented gantry-broker

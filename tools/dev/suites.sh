@@ -21,10 +21,11 @@ run_suite() { # SUITE COMMAND
   echo "== $1: exit $? after $((SECONDS - began)) s"
 }
 
-# Runs ctest, and adds the skipped GoogleTest cases with their reasons, which ctest does not show.
+# Runs ctest, and adds the skipped GoogleTest cases with their reasons, which ctest does not show. In its summary, the
+# fourth word is the number of failures, or a word that awk reads as 0.
 run_ctest() { # PRESET ARG...
   ctest --test-dir "build/$1" --output-on-failure --no-tests=error -j "$(nproc)" "${@:2}" |
-    awk '{ print; fflush() } / tests failed out of / { printf "%d passed, %d failed\n", $NF - $4, $4 }'
+    awk '{ print; fflush() } /% tests passed.* out of / { printf "%d passed, %d failed\n", $NF - $4, $4 }'
   local status=$?
   awk '/: Skipped$/ { getline reason } /^\[  SKIPPED \] .* ms\)$/ { print $4, "SKIP 0.00s ", reason; skipped++ }
     END { if (skipped) printf "0 passed, 0 failed, %d skipped\n", skipped }' "build/$1/Testing/Temporary/LastTest.log"

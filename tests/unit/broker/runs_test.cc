@@ -55,7 +55,7 @@ class RunsTest : public ::testing::TestWithParam<int> {
   // Sends the requests in one write, and returns their responses in the same order.
   std::vector<Command> together(std::vector<Command> requests) const {
     std::string frames;
-    for (std::int32_t opaque = 0; Command & request : requests) {
+    for (std::int32_t opaque = 0; Command& request : requests) {
       request.opaque = opaque++;
       protocol::encode(request, frames);
     }

@@ -13,4 +13,3 @@ gantry_test(NAME key_index_test LABEL unit
   DEPS index)
 target_compile_definitions(key_index_test PRIVATE
   GANTRY_APACHE_INDEX_FIXTURES="${CMAKE_CURRENT_SOURCE_DIR}/fixtures/apache_index")
-gantry_uses_stable_sort(key_index_test)
