@@ -33,8 +33,13 @@ find_program(GANTRY_CCACHE ccache)
 if(GANTRY_CCACHE)
   # With CCACHE_DEPEND, a file that is not in the cache is preprocessed only once. Without the other
   # setting, ccache leaves out every file that uses a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CMAKE_COMMAND}" -E env CCACHE_DEPEND=1
-                                  CCACHE_SLOPPINESS=pch_defines,time_macros "${GANTRY_CCACHE}")
+  set(settings CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # ccache does not recognise GCC behind a script named c++. It would then compile the precompiled header, and so every
+    # file, again in each checkout.
+    list(APPEND settings CCACHE_COMPILERTYPE=gcc)
+  endif()
+  set(CMAKE_CXX_COMPILER_LAUNCHER "${CMAKE_COMMAND}" -E env ${settings} "${GANTRY_CCACHE}")
 endif()
 
 find_program(GANTRY_MOLD mold)
