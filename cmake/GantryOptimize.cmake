@@ -28,7 +28,7 @@ endif()
 set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
 # Line tables, for the debug files of a release. Images and packages are stripped.
 add_compile_options(-g1)
-add_link_options(-g1 LINKER:--build-id)
+add_link_options(-g1)
 # Code may be miscompiled if two units disagree about a type. For the other warning, see GANTRY_WARNINGS.
 add_link_options(-Werror=odr -Wno-stringop-overflow)
 

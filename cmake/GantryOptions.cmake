@@ -47,6 +47,11 @@ if(GANTRY_MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# Debian's GCC does this by default, and conda-forge's does not. Debuggers find a program's debug file by its build id.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_link_options(LINKER:--build-id,--as-needed)
+endif()
+
 # g++ spends much of a large unit's time on its garbage collector. Where memory allows, it starts only at 1.5 GB.
 cmake_host_system_information(RESULT host_mib QUERY TOTAL_PHYSICAL_MEMORY)
 cmake_host_system_information(RESULT host_cpus QUERY NUMBER_OF_LOGICAL_CORES)
