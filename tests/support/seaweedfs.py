@@ -38,10 +38,11 @@ def start(work, processes, free_port=ports.reserve_block, volume_mb=64, address=
     if tls:
         create += ["--cacert", tls[1]]
     deadline = time.monotonic() + START_SECONDS
-    # The bucket can be created before a volume server has joined, and until then a write hangs.
+    # The first write gets one volume at once. The master creates the others 15 seconds after its election, and the second
+    # write waits for them.
     probe = f"{url}/backups/probe"
     write = ["-d", "x" * 4096, "-H", "content-type: text/plain", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", probe]
-    for request in ([f"{url}/backups"], write, ["-X", "DELETE", probe]):
+    for request in ([f"{url}/backups"], write, write, ["-X", "DELETE", probe]):
         while subprocess.run([*create, *request], capture_output=True, timeout=START_SECONDS).returncode != 0:
             if time.monotonic() > deadline:
                 raise TimeoutError(f"SeaweedFS has no writable bucket after {START_SECONDS} s")
