@@ -66,6 +66,9 @@ class Registrar : public ::testing::Test {
     return {all.begin() + static_cast<std::ptrdiff_t>(first_), all.end()};
   }
 
+  // For the scripts of `names`, which still run after a test's local variables are gone.
+  std::atomic<bool> silent{true};
+  std::atomic<int> calls{0};
   ScriptedServer names;  // outlives the broker, which unregisters
   BrokerRig rig;
 
@@ -202,7 +205,6 @@ TEST_F(Registrar, ADeletionWaitsForARegistrationWithTheTopicButNotForEver) {
 
 TEST_F(Registrar, ChangesWaitForTheRegistrationOnItsWay) {
   start();
-  std::atomic<bool> silent{true};
   names.on(RequestCode::kRegisterBroker, [&](const Command&) -> std::optional<Command> {
     if (silent) return std::nullopt;
     return success();
@@ -217,7 +219,6 @@ TEST_F(Registrar, ChangesWaitForTheRegistrationOnItsWay) {
 }
 
 TEST_F(Registrar, ANameServerThatFailsIsTriedAgain) {
-  std::atomic<int> calls{0};
   names.on(RequestCode::kRegisterBroker, [&](const Command&) -> std::optional<Command> {
     if (++calls <= 2) return refuse(ResponseCode::kSystemError, "register broker failed");
     return success();
@@ -310,7 +311,6 @@ TEST_F(ManyTopicsRegistrar, ARoundNamesEveryTopicOnceAndAChangeGoesByItself) {
 }
 
 TEST_F(ManyTopicsRegistrar, AfterAFailureTheRoundBeginsAgain) {
-  std::atomic<int> calls = 0;
   names.on(RequestCode::kRegisterPart, [&](const Command&) -> std::optional<Command> {
     return ++calls == 2 ? refuse(ResponseCode::kSystemBusy, "later") : success();
   });
