@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 
@@ -111,6 +112,18 @@ Outcome change_kv(Context& context, const KvOptions& options, const protocol::Co
               "NameServers do not copy entries from each other. Repeat the command later.");
 }
 
+// A missing key is no failure, so that the command can be repeated.
+Outcome delete_kv(Context& context, const KvOptions& options) {
+  const protocol::KvKeyHeader entry{options.name_space, options.key};
+  const auto before = GANTRY_TRY(
+      ask_name_servers(context, make_request(protocol::RequestCode::kGetKvConfig, entry)));
+  const bool is_known = std::ranges::any_of(before.by_address, [](const auto& response) {
+    return client::has_code(response.second, protocol::ResponseCode::kSuccess);
+  });
+  return change_kv(context, options, make_request(protocol::RequestCode::kDeleteKvConfig, entry),
+                   is_known ? "deleted" : "not found");
+}
+
 }  // namespace
 
 void add_kv_commands(Command app, Context& context) {
@@ -135,11 +148,8 @@ void add_kv_commands(Command app, Context& context) {
                          make_request(protocol::RequestCode::kPutKvConfig, entry), "set");
       });
   set.add_option("value", options->value, "Value").required().not_empty();
-  add("delete", "Delete a key from all NameServers", " orders", [&context, options] {
-    const protocol::KvKeyHeader entry{options->name_space, options->key};
-    return change_kv(context, *options, make_request(protocol::RequestCode::kDeleteKvConfig, entry),
-                     "deleted");
-  });
+  add("delete", "Delete a key from all NameServers", " orders",
+      [&context, options] { return delete_kv(context, *options); });
 }
 
 }  // namespace gantry::cli

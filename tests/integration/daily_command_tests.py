@@ -225,7 +225,8 @@ def key_values(context: Context) -> None:
     ]
     gantry(other.address, "kv", "set", "profile", "list", "c")
     assert [entry["value"] for entry in parsed(run, "kv", "get", "profile", "list", status=1)["entries"]] == ["[a,b]", "c"]
-    run("kv", "delete", "profile", "list")
+    assert "is not found on" in run("kv", "delete", "profile", "lits").stdout
+    assert "is deleted on" in run("kv", "delete", "profile", "list").stdout
     run("kv", "get", "profile", "list", status=3)
     one.kill()
     partly = run("--json", "kv", "set", "profile", "k", "v", status=1)
