@@ -102,21 +102,6 @@ Result<void> check_ignored_names(const Migration& migration, bool copies) {
   return {};
 }
 
-using MigrationStep = Result<void> (*)(Migration&);
-
-Outcome run_step(Context& context, const MigrationOptions& options, MigrationStep step) {
-  if (options.keeps_order && options.allows_reordering)
-    return bad_usage("choose either --keep-order or --allow-reordering");
-  auto migration = GANTRY_TRY(Migration::read(context, options));
-  const bool copies = step != show_migration && step != retire_sources;
-  GANTRY_TRY(check_ignored_names(migration, copies));
-  if (copies) record_sets(migration);
-  GANTRY_TRY(step(migration));
-  if (copies && !migration.missing_sources.empty())
-    context.warn("repeat this step after you " + missing_source_remedy(migration));
-  return {};
-}
-
 Result<void> copy_step(Migration& migration) {
   GANTRY_TRY(migration.require_sources());
   GANTRY_TRY(check_copy(migration));
@@ -136,6 +121,23 @@ Result<void> switch_step(Migration& migration) {
   GANTRY_TRY(switch_writes(migration));
   return report_step(migration, migration.options.is_back ? "gantry migrate status --back"
                                                           : "gantry migrate status");
+}
+
+using MigrationStep = Result<void> (*)(Migration&);
+
+Outcome run_step(Context& context, const MigrationOptions& options, MigrationStep step) {
+  if (options.keeps_order && options.allows_reordering)
+    return bad_usage("choose either --keep-order or --allow-reordering");
+  auto migration = GANTRY_TRY(Migration::read(context, options));
+  const bool copies = step != show_migration && step != retire_sources;
+  GANTRY_TRY(check_ignored_names(migration, copies));
+  // With `copy`, the user confirms that no broker is down.
+  if (step == copy_step) migration.record.state = SetRecord::State::kPresent;
+  if (copies) record_sets(migration);
+  GANTRY_TRY(step(migration));
+  if (const std::string remedy = missing_source_remedy(migration); copies && !remedy.empty())
+    context.warn("repeat this step after you " + remedy);
+  return {};
 }
 
 }  // namespace

@@ -84,7 +84,7 @@ Result<Migration> Migration::read(Context& context, const MigrationOptions& opti
   if (migration.sources.empty() && migration.targets.empty()) {
     return make_error(ErrorCode::kNotFound, "no broker of the cluster is registered");
   }
-  migration.missing_sources = GANTRY_TRY(find_missing_sources(migration, cluster));
+  migration.record = GANTRY_TRY(read_record(migration, cluster));
   return migration;
 }
 

@@ -43,6 +43,17 @@ struct MigrationOptions {
 // Pairs of a topic and a client id.
 using GrpcProducers = std::set<std::pair<std::string, std::string>>;
 
+// What the NameServers' record (recorded_sets.h) says about the sets of this cluster.
+struct SetRecord {
+  enum class State : std::uint8_t {
+    kNotWritten,
+    kPresent,
+    kLost,  // there is none, although the topics show that the migration has begun
+  };
+  State state = State::kNotWritten;
+  std::map<std::string, std::string> missing_sources{};  // the entries that are not registered
+};
+
 struct Migration {
   // Fails unless every broker set of the cluster has a master that responds.
   static Result<Migration> read(Context& context, const MigrationOptions& options);
@@ -73,7 +84,7 @@ struct Migration {
   Context& context;
   const MigrationOptions& options;
   std::vector<MigrationSet> sources{}, targets{};
-  client::Names missing_sources{};  // recorded by an earlier step, but not registered now
+  SetRecord record{};
   client::Names silent_clients{};
 };
 

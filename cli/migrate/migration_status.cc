@@ -91,9 +91,11 @@ bool has_held_topic(const Migration& migration) {
 std::string next_for_brokers(const Migration& migration, const SourceStatus& status,
                              const Absences& absences) {
   const bool is_back = migration.options.is_back;
-  if (!migration.missing_sources.empty()) return missing_source_remedy(migration) + '.';
+  if (const auto remedy = missing_source_remedy(migration); !remedy.empty()) return remedy + '.';
   if (migration.targets.empty())
     return is_back ? "start the RocketMQ brokers." : "add Gantry sets to this cluster.";
+  if (status.needs_switch && !is_back && migration.record.state == SetRecord::State::kNotWritten)
+    return "gantry migrate copy";
   std::string step = is_back ? "gantry migrate back" : "gantry migrate switch";
   if (status.needs_switch) return step + (has_held_topic(migration) ? " --keep-order" : "");
   if (!absences.empty()) return "bring the clients that have not arrived to the new brokers.";
@@ -110,9 +112,11 @@ std::string next_for_brokers(const Migration& migration, const SourceStatus& sta
 
 Result<void> show_migration(Migration& migration) {
   const auto order = GANTRY_TRY(find_ordered_topics(migration));
+  OrderedTopics maybe_ordered = order.undecided;
+  maybe_ordered.insert_range(order.of_offline_groups);
   SourceStatus status;
   status.needs_switch = !order.ordered.empty();
-  status.is_drained = migration.missing_sources.empty();
+  status.is_drained = missing_source_remedy(migration).empty();
   for (const MigrationSet& source : migration.sources)
     GANTRY_TRY(add_source(migration, source, status));
   const auto absences = GANTRY_TRY(await_arrivals(migration, moved_topics(migration), {}));
@@ -131,7 +135,7 @@ Result<void> show_migration(Migration& migration) {
                {{"brokers", status.brokers},
                 {"drained", status.is_drained},
                 {"ordered", order.ordered},
-                {"maybeOrdered", order.undecided},
+                {"maybeOrdered", maybe_ordered},
                 {"notArrived", std::vector(not_arrived.begin(), not_arrived.end())},
                 {"nameServers", name_servers},
                 {"next", next}});
@@ -142,7 +146,7 @@ Result<void> show_migration(Migration& migration) {
   for (const std::string& absence : not_arrived) fields.add("Not arrived", absence);
   for (const auto& [topic, evidence] : order.ordered)
     fields.add("Ordered topic", topic + ": " + evidence);
-  for (const auto& [topic, evidence] : order.undecided)
+  for (const auto& [topic, evidence] : maybe_ordered)
     fields.add("Maybe ordered", topic + ": " + evidence);
   for (const auto& [address, state] : name_servers)
     fields.add("NameServer", address + ": " + state);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/ascii.h"
+#include "cli/migrate/holdings.h"
 #include "cli/migrate/steps.h"
 #include "protocol/consumer_running_info.h"
 
@@ -36,6 +37,29 @@ void add_declared(const MigrationSet& source, OrderedTopics& ordered) {
     if (group != source.groups.groups.end() && group->second.consume_message_orderly)
       ordered[key.first] = "group " + key.second + " consumes it in order";
   }
+}
+
+Result<OrderedTopics> find_offline_backlogs(const Migration& migration,
+                                            const client::Names& topics) {
+  const auto is_offline = [&](const std::string& group) {
+    return std::ranges::none_of(migration.sources, [&](const MigrationSet& source) {
+      return source.online.contains(group);
+    });
+  };
+  OrderedTopics found;
+  for (const std::string& topic : topics) {
+    if (std::ranges::none_of(client::groups_of(migration.source_tables(), topic), is_offline))
+      continue;
+    Holdings backlog;
+    for (const MigrationSet& source : migration.sources) {
+      if (source.topics.contains(topic)) GANTRY_TRY(add_backlog(migration, source, topic, backlog));
+    }
+    for (const Holding& one : backlog.items) {
+      if (is_offline(one.group) && !one.is_ignored(migration.options.ignored))
+        found[topic] = "group " + one.group + " is offline, and may consume in order";
+    }
+  }
+  return found;
 }
 
 Result<void> check_named_topics(const Migration& migration) {
@@ -98,6 +122,10 @@ Result<TopicOrder> find_ordered_topics(Migration& migration) {
   }
   std::erase_if(found.undecided,
                 [&](const auto& entry) { return found.ordered.contains(entry.first); });
+  std::erase_if(moving, [&](const std::string& topic) {
+    return found.ordered.contains(topic) || found.undecided.contains(topic);
+  });
+  found.of_offline_groups = GANTRY_TRY(find_offline_backlogs(migration, moving));
   return found;
 }
 

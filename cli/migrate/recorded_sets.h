@@ -9,9 +9,8 @@
 
 namespace gantry::cli {
 
-// Returns the recorded sources that are not registered.
-Result<client::Names> find_missing_sources(const Migration& migration, const std::string& cluster);
-// Says what to do about the first of `migration.missing_sources`.
+Result<SetRecord> read_record(const Migration& migration, const std::string& cluster);
+// Says what to do if a source may be down. Empty if all sources are known to be registered.
 std::string missing_source_remedy(const Migration& migration);
 Result<void> require_no_missing_source(const Migration& migration);
 

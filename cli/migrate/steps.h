@@ -25,6 +25,8 @@ using OrderedTopics = std::map<std::string, std::string, std::less<>>;
 struct TopicOrder {
   OrderedTopics ordered;
   OrderedTopics undecided;  // only the user can decide these
+  // Further topics in which an offline group has a backlog. No broker knows if it is orderly.
+  OrderedTopics of_offline_groups;
 };
 Result<TopicOrder> find_ordered_topics(Migration& migration);
 

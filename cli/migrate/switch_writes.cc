@@ -262,6 +262,14 @@ Result<void> check_order_is_decided(Migration& migration, const TopicOrder& orde
   std::vector<std::string> undecided;
   for (const auto& [topic, evidence] : order.undecided)
     undecided.push_back(fmt::format("{} ({})", topic, evidence));
+  for (const auto& [topic, evidence] : order.of_offline_groups) {
+    if (options.keeps_order) {
+      undecided.push_back(fmt::format("{} ({})", topic, evidence));
+    } else {
+      migration.context.warn(
+          fmt::format("the keys of topic {} move to other queues, and {}", topic, evidence));
+    }
+  }
   if (!undecided.empty()) {
     return migration_refused(fmt::format(
         "these topics may be ordered: {}. Name each with --ordered or --unordered, or choose "

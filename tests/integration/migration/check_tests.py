@@ -87,6 +87,24 @@ def ordered(context):
     until("the ordered topic", lambda: sorted(permissions(old, "accounts").values()) == [0, 0, 6])
 
 
+@test("migrate.an-offline-group-may-consume-in-order")
+def offline_group(context):
+    old = OldCluster(context, "apache")
+    with old.connect() as client:
+        for topic, consumed in (("audit", 0), ("quiet", 1)):
+            create_topic(client, topic, 1)
+            send(client, topic)
+            commit(client, "nightly", topic, consumed)
+    old.add_gantry("new-a")
+    evidence = "group nightly is offline, and may consume in order"
+    assert old.status()["maybeOrdered"] == {"audit": evidence}
+    assert old.status("--ignore=group:nightly")["maybeOrdered"] == {}
+    assert f"may be ordered: audit ({evidence})." in refusal(old, "switch", "--keep-order")
+    assert permissions(old, "audit") == {"old-a": 6}
+    warned = old.tool("migrate", "switch", "--settle=1s").stderr
+    assert f"the keys of topic audit move to other queues, and {evidence}" in warned, warned
+
+
 @test("migrate.the-manuals-transcript")
 def transcript(context):
     old = OldCluster(context, "apache")

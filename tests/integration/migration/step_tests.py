@@ -8,8 +8,9 @@ import time
 import request_codes
 from driver.target import ADMIN, SECURED, USERS
 from harness.broker import create_topic, read_queue, send_ext
+from harness.namesrv import NameServer
 from harness.runner import test
-from harness.tool import command
+from harness.tool import command, gantry
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
 from migration.cluster import BILLING, OldCluster, commit, permissions, send
@@ -130,6 +131,39 @@ def broker_down(context):
     old.tool("migrate", "back", "--allow-reordering", "--settle=1")
     old.stop("old-a")
     until("the advice", lambda: old.status()["next"].startswith("start broker old-a"))
+
+
+@test("migrate.a-lost-record-is-not-an-empty-one")
+def lost_record(context):
+    old = OldCluster(context, "apache", "registerNameServerPeriod=10000", brokers=("old-a", "old-b"))
+    old.add_gantry("new-a")
+    for name, consumed in (("old-a", 1), ("old-b", 0)):
+        with old.connect(name) as client:
+            create_topic(client, "orders", 1)
+            send(client, "orders")
+            commit(client, "billing", "orders", consumed)
+    assert old.status()["next"] == "gantry migrate copy"
+    old.tool("migrate", "copy")
+    old.stop("old-b")
+    until("the advice", lambda: old.status()["next"].startswith("start broker old-b"))
+    added = NameServer(context)
+    gantry(f"{old.namesrv};{added.address}", "migrate", "copy")
+    assert gantry(added.address, "kv", "get", "GANTRY_MIGRATION", "old-b").stdout == "RocketMQ in DefaultCluster\n"
+
+    # The only NameServer is replaced by one with an empty table.
+    old.stop("namesrv")
+    NameServer(context, settings=[f"listenPort={old.port}"])
+    for name in ("old-a", "new-a"):
+        old.wait_for_registration(name)
+    lost = "have no record of this migration's brokers"
+    assert lost in old.status()["next"]
+    assert lost in old.tool("migrate", "switch", "--keep-order", "--ordered=orders", "--settle=1", status=1).stderr
+    assert permissions(old, "orders") == {"old-a": 6, "new-a": 0}
+    assert lost in old.tool("migrate", "switch", "--allow-reordering", "--settle=1").stderr
+    assert not old.status()["drained"]
+    assert lost in old.tool("migrate", "finish", "--settle=1", status=1).stderr
+    old.tool("migrate", "copy")
+    old.tool("migrate", "finish", "--settle=1")
 
 
 def check_rights_of_billing(broker):
