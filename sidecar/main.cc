@@ -106,6 +106,9 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
     const ShutdownDecision last = waiter.wait_for(Leaving::kStops);
     if (!sidecar.empty())
       say((last.go ? "may stop: " : "stopping, the wait timed out: ") + last.why);
+  } else if (may.linger) {
+    std::this_thread::sleep_for(
+        std::chrono::duration<double>(std::min(arguments.linger_s, arguments.timeout_s)));
   }
   std::_Exit(0);  // a thread may still hang in a question
 }
@@ -158,7 +161,7 @@ CLI::App* add_drain(Server& server, DrainArguments& arguments) {
   drain
       ->add_option(
           "--linger", arguments.linger_s,
-          "Seconds that the broker keeps running after the leadership transfer, within the timeout")
+          "Seconds that the broker keeps serving while Services catch up, within the timeout")
       ->check(CLI::Range(0.0, 86400.0))
       ->capture_default_str();
   return drain;

@@ -26,9 +26,11 @@ WantedSet::WantedSet(kube::ApiClient client, const std::string& name_space, kube
 
 WantedSet::Look WantedSet::look_at_end() {
   Look found = look();
-  if (found.known != Known::kThere) return found;
+  if (found.known == Known::kUnknown) return found;
   const std::lock_guard lock(mutex_);
-  if (kube::is_ending(client_, name_space_).value_or(false)) found.known = Known::kEnds;
+  const auto ending = kube::is_ending(client_, name_space_);
+  if (ending.value_or(false)) found.known = Known::kEnds;
+  found.namespace_stays = !ending.value_or(true);
   return found;
 }
 

@@ -27,6 +27,8 @@ class WantedSet {
     kube::StatefulSet set{};
     std::string obstacle{};  // why it could not be read; empty: it was
     bool refused = false;    // a right is missing
+    // Set by look_at_end() if the namespace can be read and is not being deleted.
+    bool namespace_stays = false;
   };
 
   // `pod`: the own one. `client`: nobody else's; pods that are to end wait for its answers.

@@ -31,14 +31,21 @@ class Drain {
         until_us_(clock.steady_us() + microseconds(options.timeout).count()) {}
 
   DrainOutcome run() {
-    const bool led =
+    // The only voter rejects new messages during maintenance, so it lingers before that.
+    const bool leads =
         client_.leadership({}, milliseconds(0), question_timeout()).seen == Seen::kLeads;
+    if (leads && is_only_voter()) pause(std::min(options_.linger, left() / 2));
     const DrainOutcome outcome = transfer_leadership();
-    if (led && outcome.drained == Drained::kMoved) pause(std::min(options_.linger, left()));
+    if (outcome.drained == Drained::kMoved) pause(std::min(options_.linger, left()));
     return outcome;
   }
 
  private:
+  bool is_only_voter() {
+    const auto set = set_.own_state(question_timeout());
+    return set && std::ranges::count_if(set->members, &SetMember::voter) <= 1;
+  }
+
   DrainOutcome transfer_leadership() {
     bool begun = false;
     std::string why = "no request was sent";
@@ -87,9 +94,7 @@ class Drain {
 
   // A leader without a successor may still find one, unless it is the only voter.
   std::optional<DrainOutcome> judge_leader(const MaintenanceAnswer& answer) {
-    if (answer.obstacle.empty() || !answer.finished) return std::nullopt;
-    const auto set = set_.own_state(question_timeout());
-    if (!set || std::ranges::count_if(set->members, &SetMember::voter) > 1) return std::nullopt;
+    if (answer.obstacle.empty() || !answer.finished || !is_only_voter()) return std::nullopt;
     return DrainOutcome{
         Drained::kAlone,
         "no other member can become leader, the broker rejects new messages: " + answer.obstacle};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `gantry-sidecar drain`, the preStop hook: puts the broker into maintenance and blocks until it
-// has transferred leadership. A former leader then lingers to forward the requests that the leader
-// Service still routes to it.
+// has transferred leadership. The broker also lingers, because Services route new connections to a
+// terminating pod until every node has updated its rules.
 #pragma once
 
 #include <chrono>
@@ -15,7 +15,7 @@ namespace gantry::sidecar {
 struct DrainOptions {
   std::string host_port;
   std::chrono::milliseconds timeout{30'000};  // includes `linger`
-  std::chrono::milliseconds linger{0};        // the wait after a leadership transfer
+  std::chrono::milliseconds linger{0};        // how long the broker keeps serving
   std::chrono::milliseconds poll_interval{200};
 };
 

@@ -30,11 +30,14 @@ ShutdownDecision ShutdownRules::judge(const WantedSet::Look& look, Leaving leavi
   const int replicas = look.set.replicas;
   switch (look.known) {
     case WantedSet::Known::kEnds:
-      return {.drain = false, .why = "its StatefulSet or namespace is being deleted"};
+      return {.drain = false,
+              .linger = look.namespace_stays,
+              .why = "its StatefulSet or namespace is being deleted"};
     case WantedSet::Known::kUnknown:
       return judge_in_doubt(leaving, left);
     case WantedSet::Known::kThere:
-      if (replicas == 0) return {.drain = false, .why = "its StatefulSet is paused"};
+      if (replicas == 0)
+        return {.drain = false, .linger = true, .why = "its StatefulSet is paused"};
       break;
   }
   if (pod_.ordinal < replicas) return judge_restart(leaving, left);

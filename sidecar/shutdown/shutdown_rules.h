@@ -3,7 +3,7 @@
 //
 // - On a restart, it stops once the broker set has a quorum without it.
 // - On a scale-down, it waits until the remaining members are healthy, then leaves the set.
-// - If the whole set is being deleted or scaled to zero, it stops at once.
+// - If the whole set is being deleted or scaled to zero, it waits for no other member.
 // - A member of a standby stops at once, because no quorum depends on it.
 // - If the cause is unknown, it waits as on a restart, but a few minutes at most.
 //
@@ -32,6 +32,8 @@ enum class Leaving : std::uint8_t {
 struct ShutdownDecision {
   bool go = true;
   bool drain = true;  // false if no member remains to take over leadership
+  // Without a drain: true if other broker sets may go on serving the clients of shared Services.
+  bool linger = false;
   std::string why{};  // human-readable
 };
 

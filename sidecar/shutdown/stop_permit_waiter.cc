@@ -32,6 +32,7 @@ std::optional<ShutdownDecision> parse(const Result<http::Response>& answer) {
   const Json why = json.value("why", Json());
   return ShutdownDecision{.go = json["go"],
                           .drain = json.value("drain", Json()) != false,
+                          .linger = json.value("linger", Json()) == true,
                           .why = why.is_string() ? why.get<std::string>() : std::string()};
 }
 
@@ -83,7 +84,8 @@ std::chrono::seconds StopPermitWaiter::left() const {
 }
 
 std::string to_json(const ShutdownDecision& answer) {
-  const Json json{{"go", answer.go}, {"drain", answer.drain}, {"why", answer.why}};
+  const Json json{
+      {"go", answer.go}, {"drain", answer.drain}, {"linger", answer.linger}, {"why", answer.why}};
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

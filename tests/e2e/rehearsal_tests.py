@@ -29,7 +29,13 @@ ORDERED = ("orders", *ON_ONE_SET)
 BUCKET = {"url": "s3://backups/mq", "secret": "bucket", "caSecret": "bucket-ca"}
 SPEC = {
     **{part: {"resources": LITTLE} for part in ("sidecar", "operator", "console")},
-    "broker": {"sets": 3, "replicas": 1, "resources": LITTLE, "config": {"mappedFileSizeCommitLog": "16MiB"}},
+    "broker": {
+        "sets": 3,
+        "replicas": 1,
+        "resources": LITTLE,
+        "config": {"mappedFileSizeCommitLog": "16MiB"},
+        "drain": {"lingerSeconds": 12},  # the chart's default, which the quick values shorten
+    },
     "namesrv": {"replicas": 1, "resources": LITTLE},
 }
 

@@ -978,7 +978,7 @@ spec:
                       properties:
                         enabled: {type: boolean, description: 'Drain the broker in a preStop hook. Without it, two members can stop at once, and you must remove members manually.'}
                         timeoutSeconds: {type: integer, minimum: 1, description: 'Drain timeout, at most half of the grace period.'}
-                        lingerSeconds: {type: integer, minimum: 0, description: 'How long a former leader keeps forwarding requests, within the drain timeout. It closes each connection after ten seconds.'}
+                        lingerSeconds: {type: integer, minimum: 0, description: 'How long a stopping broker keeps serving while the Services catch up, within the drain timeout. A former leader closes each connection after ten seconds.'}
                     minReadySeconds: {type: integer, minimum: 0, description: How long a restarted member must be ready before the next one restarts.}
                     probes:
                       type: object

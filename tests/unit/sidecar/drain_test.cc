@@ -53,12 +53,22 @@ TEST_F(DrainTest, ItLingersNoLongerThanItsTime) {
   EXPECT_EQ(done.drained, Drained::kMoved) << done.text;
 }
 
-TEST_F(DrainTest, AFollowerDoesNotLinger) {
-  EXPECT_EQ(drain({.host_port = broker.host_port(), .timeout = 2h, .linger = 1h}).drained,
-            Drained::kMoved);
+TEST_F(DrainTest, AFollowerLingersToo) {
+  const auto began = std::chrono::steady_clock::now();
+  EXPECT_EQ(drain({.host_port = broker.host_port(), .linger = 200ms}).drained, Drained::kMoved);
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 195ms);
 }
 
-TEST_F(DrainTest, AFollowerGoesAtOnce) {
+TEST_F(DrainTest, TheOnlyVoterLingersBeforeItRejectsMessages) {
+  broker.leads(true);
+  broker.voters = 1;
+  broker.obstacle = "there is no other voter";
+  const auto began = std::chrono::steady_clock::now();
+  broker.on_maintenance = [&] { EXPECT_GE(std::chrono::steady_clock::now() - began, 195ms); };
+  EXPECT_EQ(drain({.host_port = broker.host_port(), .linger = 200ms}).drained, Drained::kAlone);
+}
+
+TEST_F(DrainTest, AFollowerEntersMaintenance) {
   bool asked = false;
   broker.on_maintenance = [&] { asked = true; };
   EXPECT_EQ(run().drained, Drained::kMoved);
@@ -67,7 +77,7 @@ TEST_F(DrainTest, AFollowerGoesAtOnce) {
 
 TEST_F(DrainTest, WithoutABrokerThereIsNothingToWaitFor) {
   broker.stop();
-  const DrainOutcome done = run();
+  const DrainOutcome done = drain({.host_port = broker.host_port(), .timeout = 2h, .linger = 1h});
   EXPECT_EQ(done.drained, Drained::kGone);
   EXPECT_THAT(done.text, HasSubstr(broker.host_port()));
 }

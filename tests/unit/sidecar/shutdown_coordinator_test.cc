@@ -113,6 +113,17 @@ TEST_F(ShutdownCoordinatorTest, NobodyWaitsWhenAllEnd) {
   EXPECT_FALSE(ask().drain);
 }
 
+TEST_F(ShutdownCoordinatorTest, AWholeSetLingersUnlessItsNamespaceEnds) {
+  set.replicas = 0;
+  EXPECT_TRUE(ask().linger);
+  set.status = 404;
+  EXPECT_TRUE(ask().linger);
+  set.namespace_ends = true;
+  EXPECT_FALSE(ask().linger);
+  set.status = 0;
+  EXPECT_FALSE(ask().linger);
+}
+
 TEST_F(ShutdownCoordinatorTest, NobodyWaitsIfTheFirstLookFindsNoStatefulSet) {
   broker.refuse_stop(409, "the others would have no majority");
   set.status = 404;
@@ -142,7 +153,8 @@ TEST_F(ShutdownCoordinatorTest, TheHookWaitsUntilItIsTold) {
   http::HttpServer sidecar;
   sidecar.get("/v1/departure", [&](const http::Request& request) -> http::Response {
     EXPECT_EQ(request.query.find("broker")->second, "drains");
-    return {.body = to_json({.go = ++asked == 2, .drain = false, .why = "because"})};
+    return {.body =
+                to_json({.go = ++asked == 2, .drain = false, .linger = true, .why = "because"})};
   });
   const auto port = sidecar.listen("127.0.0.1", 0);
   ASSERT_TRUE(port);
@@ -151,6 +163,7 @@ TEST_F(ShutdownCoordinatorTest, TheHookWaitsUntilItIsTold) {
   const ShutdownDecision answer = waiter.wait_for(Leaving::kDrains);
   EXPECT_TRUE(answer.go);
   EXPECT_FALSE(answer.drain);
+  EXPECT_TRUE(answer.linger);
   EXPECT_EQ(answer.why, "because");
   EXPECT_EQ(asked, 2);
 }

@@ -61,6 +61,11 @@ spec:
             {{- include "gantry.probe" (dict "probe" $values.probes.liveness "path" "/livez" "port" "http") | nindent 12 }}
           readinessProbe:
             {{- include "gantry.probe" (dict "probe" $values.probes.readiness "path" "/readyz" "port" "http") | nindent 12 }}
+          {{- /* The Service sends new connections to a terminating pod until every node has updated its rules. */}}
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, {{ min 5 (div (int $values.terminationGracePeriodSeconds) 2) | quote }}]
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             {{- toYaml $values.resources | nindent 12 }}
