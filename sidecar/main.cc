@@ -16,6 +16,7 @@
 #include "http/http_client.h"
 #include "process/server.h"
 #include "sidecar/app.h"
+#include "sidecar/common/pause.h"
 #include "sidecar/hooks/grow_volumes.h"
 #include "sidecar/hooks/make_certificates.h"
 #include "sidecar/hooks/make_secret.h"
@@ -107,8 +108,8 @@ int run_drain(const Server& server, const DrainArguments& arguments) {
     if (!sidecar.empty())
       say((last.go ? "may stop: " : "stopping, the wait timed out: ") + last.why);
   } else if (may.linger) {
-    std::this_thread::sleep_for(
-        std::chrono::duration<double>(std::min(arguments.linger_s, arguments.timeout_s)));
+    const double seconds = std::min(arguments.linger_s, arguments.timeout_s);
+    gantry::sidecar::pause(std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000)));
   }
   std::_Exit(0);  // a thread may still hang in a question
 }
