@@ -277,6 +277,9 @@ Result<Loaded<BrokerConfig>> load_checked(const Inputs& inputs,
     for (const auto* const settings : {&inputs.unread, &host.variables}) {
       for (const UnreadSetting& setting : *settings) check_unread_setting(config, setting, errors);
     }
+    for (const ReplacedLine& line : replaced_lines(inputs, *entries)) {
+      if (asks_for_more(config, line.earlier)) errors.push_back(conflict_of(inputs, line));
+    }
   };
   return load_with<BrokerConfig>(broker_program(), inputs, entries, check);
 }

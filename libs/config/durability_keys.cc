@@ -178,11 +178,16 @@ void check_durability(const BrokerConfig& config, std::vector<std::string>& erro
   check_path("tierPlace", config.tier_place);
 }
 
+bool asks_for_more(const BrokerConfig& config, const Entry& entry) {
+  const std::string_view value = without_comment(entry.value);
+  return is_durability_key(entry.key) && !value.empty() &&
+         is_less_safe_than(config, entry.key, value);
+}
+
 void check_unread_setting(const BrokerConfig& config, const UnreadSetting& setting,
                           std::vector<std::string>& errors) {
   const std::string_view key = durability_key_named(setting.key);
-  const std::string_view value = without_comment(setting.value);
-  if (key.empty() || value.empty() || !is_less_safe_than(config, key, value)) return;
+  if (!asks_for_more(config, {std::string(key), setting.value})) return;
   errors.push_back(setting.origin + ": \"" + setting.key + "\" has the value \"" + setting.value +
                    "\", but the broker does not read it there; set " + std::string(key) +
                    " in the file of -c or with --set, or remove it");

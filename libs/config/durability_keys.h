@@ -26,6 +26,9 @@ std::string intended_value(const OptionSpec& spec, std::string_view text);
 // Reports the settings of `config` that ask for more than the broker would do.
 void check_durability(const BrokerConfig& config, std::vector<std::string>& errors);
 
+// Whether `entry` is about durability, and asks for more than `config` gives.
+bool asks_for_more(const BrokerConfig& config, const Entry& entry);
+
 // Reports a setting that the broker does not read, if `config` is less safe than it asks.
 void check_unread_setting(const BrokerConfig& config, const UnreadSetting& setting,
                           std::vector<std::string>& errors);

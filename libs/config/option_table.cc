@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "base/ascii.h"
+
 namespace gantry::config {
 
 std::string integer_text(std::int64_t value) { return std::to_string(value); }
@@ -42,6 +44,26 @@ std::vector<Entry> parse_overrides(const std::vector<std::string>& overrides,
     entries.push_back({text.substr(0, equals), text.substr(equals + 1), 0});
   }
   return entries;
+}
+
+std::vector<ReplacedLine> replaced_lines(const Inputs& inputs, const std::vector<Entry>& entries) {
+  std::map<std::string_view, const Entry*> last;
+  for (const Entry& entry : entries) last[entry.key] = &entry;
+  std::vector<ReplacedLine> lines;
+  for (const Entry& entry : entries) {
+    const std::string_view value = trim(entry.value, " \t");
+    const auto sets_key = [&](std::string_view text) { return text.starts_with(entry.key + '='); };
+    if (!value.empty() && value != trim(last[entry.key]->value, " \t") &&
+        std::ranges::none_of(inputs.overrides, sets_key))
+      lines.push_back({entry, *last[entry.key]});
+  }
+  return lines;
+}
+
+std::string conflict_of(const Inputs& inputs, const ReplacedLine& line) {
+  return inputs.file + ":" + std::to_string(line.last.line) + ": key \"" + line.last.key +
+         "\" has another value in line " + std::to_string(line.earlier.line) +
+         ", which may be the safer one; remove one of the two lines";
 }
 
 std::optional<std::string> refusal_of(std::span<const RefusedSwitch> switches, const Entry& entry) {

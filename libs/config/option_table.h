@@ -282,6 +282,15 @@ std::string join_lines(const std::vector<std::string>& lines);
 // Returns the file's entries, or none if there is no file.
 Result<std::vector<Entry>> entries_of(const Inputs& inputs);
 
+// A line of a file that has no effect, because a later one gives its key another value.
+struct ReplacedLine {
+  Entry earlier, last;
+};
+// Leaves out the keys that the command line sets.
+std::vector<ReplacedLine> replaced_lines(const Inputs& inputs, const std::vector<Entry>& entries);
+// The error for a replaced line that may ask for more safety than the last one.
+std::string conflict_of(const Inputs& inputs, const ReplacedLine& line);
+
 // Fills in defaults and validates combinations of values.
 template <class Config>
 using Check = std::function<void(Config&, std::vector<std::string>& errors,
@@ -298,6 +307,10 @@ Result<Loaded<Config>> load_with(const Program<Config>& program, const Inputs& i
     if (!entries) return std::unexpected(entries.error());
     const bool is_of_rocketmq = program.accepted != 0 && syntax_of(inputs.file) != Syntax::kYaml;
     loader.apply(inputs.file, *entries, is_of_rocketmq);
+    for (const ReplacedLine& line : replaced_lines(inputs, *entries)) {
+      if (is_security_key(line.last.key) && !switches_protection_on(line.last))
+        loader.errors.push_back(conflict_of(inputs, line));
+    }
   }
   loader.apply("command line", parse_overrides(inputs.overrides, loader.errors), false);
   const std::vector<std::string> notes = loader.apply_equivalents();

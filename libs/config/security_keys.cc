@@ -73,6 +73,15 @@ bool is_unknown_security_setting(const Entry& entry) {
          std::ranges::none_of(namesrv_bindings(), has_key);
 }
 
+bool switches_protection_on(const Entry& later) {
+  constexpr auto kSwitches = std::to_array<std::string_view>(
+      {"aclEnable", "authenticationEnabled", "authorizationEnabled", "tlsEnable"});
+  const auto value = parse_bool(stripped_value(later));
+  return later.key == "anonymousAllowed"
+             ? value == false
+             : value == true && std::ranges::contains(kSwitches, later.key);
+}
+
 std::optional<Entry> equivalent_setting(const Entry& entry) {
   if (is_switched_off(entry)) return std::nullopt;
   if (entry.key == "useTLS") return Entry{"tlsEnable", entry.value, entry.line};

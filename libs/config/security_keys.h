@@ -19,6 +19,9 @@ bool mentions_security(std::string_view key);
 // Whether `entry` is an unknown security setting that must not be ignored with its value.
 bool is_unknown_security_setting(const Entry& entry);
 
+// Whether a line that repeats a security key with another value only switches a protection on.
+bool switches_protection_on(const Entry& later);
+
 // Returns the setting that has the same effect as a RocketMQ key which the server lacks.
 std::optional<Entry> equivalent_setting(const Entry& entry);
 

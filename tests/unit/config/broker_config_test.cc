@@ -239,6 +239,24 @@ TEST(BrokerConfig, a_setting_that_is_not_read_must_not_ask_for_more) {
   EXPECT_TRUE(starts("rocketmq.broker.diskSpaceWarningLevelRatio", "0.98", {}));
 }
 
+TEST(BrokerConfig, a_later_line_must_not_undo_a_safer_one) {
+  for (const auto& [key, safer, other] :
+       std::vector<std::array<std::string, 3>>{{"flushDiskType", "SYNC_FLUSH", "ASYNC_FLUSH"},
+                                               {"fileReservedTime", "720", "48"},
+                                               {"cleanFileForciblyEnable", "false", "true"},
+                                               {"anonymousAllowed", "false", "true"},
+                                               {"tlsEnable", "true", "false"}}) {
+    const std::string first = key + "=" + safer, second = key + "=" + other;
+    EXPECT_THAT(mistake(first + "\nbrokerName=a\n" + second),
+                HasSubstr("FILE:3: key \"" + key + "\" has another value in line 1"));
+    EXPECT_EQ(mistake(second + "\n" + first), "accepted") << key;
+    EXPECT_EQ(mistake(first + " \n" + first), "accepted") << key;
+    EXPECT_EQ(mistake(first + "\n" + second, {second}), "accepted") << key;
+  }
+  EXPECT_THAT(mistake("bindAddress=127.0.0.1\nbindAddress=0.0.0.0"), HasSubstr("in line 1"));
+  EXPECT_EQ(load("brokerName=a\nbrokerName=b")->config.broker_name, "b");
+}
+
 TEST(BrokerConfig, values_that_must_not_be_ignored_are_refused) {
   for (const char* line :
        {"aclEnable=true", "enableDLegerCommitLog=true", "enableControllerMode=true"}) {
