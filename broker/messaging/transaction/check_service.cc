@@ -21,6 +21,18 @@ constexpr Logger kLog("transaction");
 constexpr std::size_t kSliceMax = 64;
 constexpr std::size_t kLooksMax = 10000;  // the most open transactions that one run() scans
 
+// gRPC producers have no group, so unrelated services can produce to one topic, and one of them
+// would roll back a transaction that it does not know. The sender is known by its address.
+enum class Closeness : std::uint8_t { kAny, kSameHost, kSameConnection };
+
+Closeness closeness_of(const ClientChannel& producer, std::string_view born_at) {
+  if (producer.protocol != "grpc") return Closeness::kAny;
+  if (producer.address == born_at) return Closeness::kSameConnection;
+  return producer.address.starts_with(born_at.substr(0, born_at.rfind(':') + 1))
+             ? Closeness::kSameHost
+             : Closeness::kAny;
+}
+
 }  // namespace
 
 CheckLimits CheckService::limits() const {
@@ -179,8 +191,9 @@ void CheckService::ask(const std::shared_ptr<Slice>& slice, std::size_t first) {
   wake(*kAtOnce);
 }
 
-// Chooses the producer that receives a transaction check, by round robin within the group. A check
-// reveals the message, so producers without permission to send to its topic are skipped.
+// Chooses the producer that receives a transaction check, by round robin among the group's closest
+// ones. A check reveals the message, so producers without permission to send to its topic are
+// skipped.
 ClientSession* CheckService::producer_for(const protocol::RecordView& half) const {
   const auto value_of = [&](std::string_view name) {
     return protocol::find_property(half.properties, name).value_or("");
@@ -188,16 +201,21 @@ ClientSession* CheckService::producer_for(const protocol::RecordView& half) cons
   const std::string_view group = value_of(protocol::property::kProducerGroup);
   const std::string_view topic = value_of(protocol::property::kRealTopic);
   const ProducerGroup* const producers = clients_.producers(group);
+  const std::string born_at = half.born_host.text();
+  const ClientChannel* chosen = nullptr;
   if (const std::size_t count = producers == nullptr ? 0 : producers->channels.size()) {
     const std::size_t turn = static_cast<std::size_t>(half.queue_offset.v) + rounds_;
     auto it = std::next(producers->channels.begin(), static_cast<std::ptrdiff_t>(turn % count));
     for (std::size_t i = 0; i < count; ++i) {
       const ClientChannel& one = it->second;
-      if (one.session->is_open() && (!one.may || one.may(topic, access::kPub)))
-        return one.session.get();
+      const bool is_closer =
+          chosen == nullptr || closeness_of(one, born_at) > closeness_of(*chosen, born_at);
+      if (is_closer && one.session->is_open() && (!one.may || one.may(topic, access::kPub)))
+        chosen = &one;
       if (++it == producers->channels.end()) it = producers->channels.begin();
     }
   }
+  if (chosen != nullptr) return chosen->session.get();
   static RateLimit limit(10000);
   kLog.warn(limit, "no producer of group {} is online to check the half message at {}", group,
             half.position.v);
