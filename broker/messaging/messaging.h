@@ -62,7 +62,10 @@ class Messaging final : private LifecycleListener {
   MessageAppender appender;
   DeliveryRecorder deliveries{context_, appender};
   LockService locks{context_};
-  ClientManager clients{context_, groups, quotas.creations};
+  ClientManager clients{context_, groups, quotas.creations,
+                        [this](std::string_view group, std::string_view topic) {
+                          return lag.has_backlog(group, topic);
+                        }};
   PullRules pull_rules{context_, groups, clients};
   StaleOffsets stale_offsets{context_, clients};
   ConsumerOffsets offsets{context_, groups, clients, stale_offsets, deliveries};

@@ -202,6 +202,9 @@ std::string description_text(const std::string& name, const GroupInfo& group,
   if (!causes.quota.empty()) fields.add("Throttled by", "the quota of " + causes.quota);
   fields.add("Consumed per second", fmt::format("{:.1f}", stats.consume_tps));
   fields.add("May consume", group.config.consume_enable ? "yes" : "no");
+  // Remoting consumers choose their order themselves.
+  if (group.config.consume_message_orderly || members.type == protocol::ConsumeType::kPop)
+    fields.add("Delivery", group.config.consume_message_orderly ? "fifo" : "concurrent");
   fields.add("Retries", fmt::format("at most {}, {} queue{}", group.config.retry_max_times,
                                     group.config.retry_queue_nums,
                                     group.config.retry_queue_nums == 1 ? "" : "s"));

@@ -161,6 +161,9 @@ void move_to(HandlerContext& context, const MoveOffsets& move, const std::vector
                                     context.messaging.lite_events.add(move.topic, move.group);
                                     done(std::move(body));
                                   }));
+  // This cannot wait for a heartbeat, because the next message would be a backlog again.
+  if (context.messaging.lag.has_left(move.group, move.topic))
+    context.messaging.clients.end_dropped_subscriptions(move.group);
 }
 
 }  // namespace

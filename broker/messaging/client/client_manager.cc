@@ -70,6 +70,18 @@ bool begins_now(const protocol::ConsumerData& data, std::string_view topic) {
          data.message_model == protocol::MessageModel::kClustering && !state::is_retry_topic(topic);
 }
 
+// A remoting consumer asks for order itself. A gRPC consumer cannot, so its group has to.
+Delivery delivery_for(const state::Proposals& tables, const ClientChannel& channel,
+                      const protocol::ConsumerData& data) {
+  const auto is_fifo = [&](const protocol::SubscriptionData& subscription) {
+    const protocol::TopicConfig* const topic = tables.find_topic(subscription.topic);
+    return topic != nullptr && topic->message_type() == "FIFO";
+  };
+  return channel.protocol == "grpc" && std::ranges::any_of(data.subscriptions, is_fifo)
+             ? Delivery::kInOrder
+             : Delivery::kConcurrent;
+}
+
 }  // namespace
 
 const ClientChannel* ConsumerGroup::channel_of(std::string_view client_id) const {
@@ -86,11 +98,12 @@ std::vector<std::string> ConsumerGroup::client_ids() const {
 }
 
 ClientManager::ClientManager(MessagingContext& context, GroupResolver& groups,
-                             CreationQuota& creations)
+                             CreationQuota& creations, HasBacklog has_backlog)
     : LifecycleListener(context.lifecycle, Stage::kTables),
       context_(context),
       groups_(groups),
       creations_(creations),
+      has_backlog_(std::move(has_backlog)),
       start_ms_(context.clock.wall_ms() - context.clock.steady_us() / 1000),
       memory_budget_("clients and their subscriptions",
                      client_bytes(runtime::process_limits().memory_bytes),
@@ -118,7 +131,7 @@ SubscriptionReplicator& ClientManager::replicator() {
   if (!replicator_) {
     storage::StoreView& storage = context_.storage;
     replicator_ = std::make_unique<SubscriptionReplicator>(storage.state(), storage.proposals(),
-                                                           context_.clock);
+                                                           context_.clock, has_backlog_);
   }
   return *replicator_;
 }
@@ -171,6 +184,13 @@ void ClientManager::begin_anew(std::string_view group) {
   for (auto& [topic, subscription] : it->second.subscriptions) {
     if (subscription.begins_at) subscription.begins_at = context_.storage.log().committed();
   }
+}
+
+void ClientManager::end_dropped_subscriptions(const std::string& group) {
+  const ConsumerGroup* const online = consumers(group);
+  if (online == nullptr) return;
+  replicator().note(group, *online, Heard::kAll);
+  replicator().flush(group, *online);
 }
 
 std::vector<std::string> ClientManager::groups_subscribing(std::string_view topic) const {
@@ -320,7 +340,9 @@ bool ClientManager::erase_subscriptions(ConsumerGroup& group, Gone&& gone) {
 }
 
 void ClientManager::take_consumer(Heartbeat& heartbeat, const protocol::ConsumerData& data) {
-  const auto* config = groups_.find_or_create(data.group_name, heartbeat.user);
+  const auto* config =
+      groups_.find_or_create(data.group_name, heartbeat.user,
+                             delivery_for(context_.storage.proposals(), heartbeat.channel, data));
   if (config == nullptr) return;
   const bool notify = config->notify_consumer_ids_changed_enable;
   if (context_.storage.leading()) {

@@ -84,7 +84,8 @@ inline constexpr std::size_t kHeartbeatSubscriptionsMax = 10000;
 
 class ClientManager final : private LifecycleListener {
  public:
-  ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations);
+  ClientManager(MessagingContext& context, GroupResolver& groups, CreationQuota& creations,
+                HasBacklog has_backlog);
 
   // Called once an accepted heartbeat is processed, possibly before take_heartbeat() returns. The
   // argument is true if the client's subscriptions might have changed.
@@ -115,6 +116,9 @@ class ClientManager final : private LifecycleListener {
   // Makes an online CONSUME_FROM_LAST_OFFSET group start at the current end of its queues. Without
   // this, deleting its offsets would rewind it to where it first subscribed.
   void begin_anew(std::string_view group);
+  // Ends the subscriptions that the online group has dropped and in which it has no backlog now.
+  // The caller knows that its consumers have reported all their topics.
+  void end_dropped_subscriptions(const std::string& group);
   // Groups with a live subscription of `topic`, sorted.
   std::vector<std::string> groups_subscribing(std::string_view topic) const;
 
@@ -169,6 +173,7 @@ class ClientManager final : private LifecycleListener {
   MessagingContext& context_;
   GroupResolver& groups_;
   CreationQuota& creations_;
+  HasBacklog has_backlog_;
   const std::int64_t start_ms_;  // the wall time at which the monotonic clock was 0
   std::map<std::string, ConsumerGroup, std::less<>> consumers_;
   std::uint64_t subscriptions_version_ = 0;

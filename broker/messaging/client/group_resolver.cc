@@ -39,11 +39,14 @@ const protocol::SubscriptionGroupConfig* GroupResolver::preview(std::string_view
   return is_refused ? nullptr : &defaults;
 }
 
-Verdict GroupResolver::create(std::span<const std::string> names, std::string_view user) {
+Verdict GroupResolver::create(std::span<const std::string> names, std::string_view user,
+                              Delivery delivery) {
   if (names.empty()) return {};
   state::Proposals& proposals = context_.storage.proposals();
   std::vector<protocol::SubscriptionGroupConfig> groups;
-  for (const std::string& name : names) groups.push_back(default_group(name));
+  for (const std::string& name : names)
+    groups.emplace_back(default_group(name)).consume_message_orderly =
+        delivery == Delivery::kInOrder;
   if (const auto admitted = proposals.admit(groups); !admitted)
     return std::unexpected(refusal_of(admitted.error()));
   GANTRY_TRY(creations_.check(user, protocol::QuotaKind::kGroup, names));
@@ -56,13 +59,14 @@ Verdict GroupResolver::create(std::span<const std::string> names, std::string_vi
 }
 
 const protocol::SubscriptionGroupConfig* GroupResolver::find_or_create(std::string_view group,
-                                                                       std::string_view user) {
+                                                                       std::string_view user,
+                                                                       Delivery delivery) {
   state::Proposals& proposals = context_.storage.proposals();
   if (const auto* found = proposals.find_group(group)) return found;
   // Only the leader creates groups. A follower uses the defaults until the group is replicated.
   if (!context_.storage.leading()) return preview(group, user);
   const std::string name(group);
-  if (!is_created_on_use(context_, group) || !create({&name, 1}, user)) return nullptr;
+  if (!is_created_on_use(context_, group) || !create({&name, 1}, user, delivery)) return nullptr;
   return proposals.find_group(group);
 }
 

@@ -6,6 +6,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "logging/log.h"
 #include "memory/memory_budget.h"
+#include "protocol/group_topics.h"
 #include "protocol/light_queue.h"
 
 namespace gantry::broker {
@@ -40,20 +41,6 @@ void put_starts(GroupSubscriptions& out, const GroupSubscriptions* known,
   }
 }
 
-// Returns the subscriptions to replicate for a group. `known` is the replicated entry, or null.
-GroupSubscriptions wanted(const GroupSubscriptions* known, const ConsumerGroup& online, Heard heard,
-                          std::int32_t feature_level) {
-  GroupSubscriptions out{online.consume_type, online.message_model, {}};
-  if (known != nullptr && heard == Heard::kPart) out.topics = known->topics;
-  for (const auto& [topic, subscription] : online.subscriptions) {
-    const protocol::SubscriptionData* old = known == nullptr ? nullptr : known->find(topic);
-    const bool keep = old != nullptr && stays(*old, subscription.data, heard);
-    out.topics.insert_or_assign(topic, keep ? *old : subscription.data);
-  }
-  if (feature_level >= state::kGroupStartsLevel) put_starts(out, known, online);
-  return out;
-}
-
 bool differs(const GroupSubscriptions* known, const GroupSubscriptions& wanted) {
   return known == nullptr ? !wanted.topics.empty() : *known != wanted;
 }
@@ -82,8 +69,34 @@ std::optional<LogPosition> start_of(std::string_view topic, const GroupSubscript
 }
 
 SubscriptionReplicator::SubscriptionReplicator(const state::StateMachine& machine,
-                                               state::Proposals& proposals, Clock& clock)
-    : machine_(machine), proposals_(proposals), clock_(clock) {}
+                                               state::Proposals& proposals, Clock& clock,
+                                               HasBacklog has_backlog)
+    : machine_(machine),
+      proposals_(proposals),
+      clock_(clock),
+      has_backlog_(std::move(has_backlog)) {}
+
+GroupSubscriptions SubscriptionReplicator::wanted(std::string_view name,
+                                                  const GroupSubscriptions* known,
+                                                  const ConsumerGroup& online, Heard heard) const {
+  GroupSubscriptions out{online.consume_type, online.message_model, {}};
+  for (const auto& [topic, subscription] : online.subscriptions) {
+    const protocol::SubscriptionData* old = known == nullptr ? nullptr : known->find(topic);
+    const bool keep = old != nullptr && stays(*old, subscription.data, heard);
+    out.topics.emplace(topic, keep ? *old : subscription.data);
+  }
+  if (known != nullptr) {
+    for (const auto& [topic, data] : known->topics) {
+      if (out.topics.contains(topic)) continue;
+      // The subscription to a retry topic says how the group consumes, and retries hold the log
+      // without it.
+      if (heard == Heard::kPart || (!protocol::is_retry_topic(topic) && has_backlog_(name, topic)))
+        out.topics.emplace(topic, data);
+    }
+  }
+  if (machine_.feature_level() >= state::kGroupStartsLevel) put_starts(out, known, online);
+  return out;
+}
 
 bool SubscriptionReplicator::may_write() const {
   return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
@@ -101,7 +114,7 @@ void SubscriptionReplicator::note(const std::string& name, const ConsumerGroup& 
   if (!proposals_.leading() || proposals_.find_group(name) == nullptr) return;
   if (protocol::has_light_prefix(name) && machine_.groups().find(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
-  if (!differs(known, wanted(known, online, heard, machine_.feature_level()))) return;
+  if (!differs(known, wanted(name, known, online, heard))) return;
   Pace& pace = groups_[name];
   pace.waits = true;
   if (heard == Heard::kAll) pace.heard = heard;
@@ -119,7 +132,7 @@ void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup&
   pace.waits = false;
   if (proposals_.find_group(name) == nullptr) return;
   const GroupSubscriptions* known = proposals_.find_subscriptions(name);
-  GroupSubscriptions entry = wanted(known, online, heard, machine_.feature_level());
+  GroupSubscriptions entry = wanted(name, known, online, heard);
   if (!differs(known, entry)) return;
   pace.written_ms = clock_.wall_ms();
   proposals_.put_subscriptions(name, std::move(entry),

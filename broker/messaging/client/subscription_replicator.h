@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replicates the subscriptions that heartbeats report. The leader writes each group at most once
-// per kIntervalMs, and when its last consumer leaves. Also decides whether a subscription is recent
-// enough to filter a pull. Log shard only.
+// per kIntervalMs, and when its last consumer leaves. A topic that the consumers have dropped stays
+// while the group has a backlog in it, so that retention keeps that backlog. Also decides whether a
+// subscription is recent enough to filter a pull. Log shard only.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -36,13 +38,15 @@ bool at_least_as_new(std::int64_t known, std::int64_t asked);
 std::optional<LogPosition> start_of(std::string_view topic, const state::GroupSubscriptions* known,
                                     const ConsumerGroup* online);
 
+using HasBacklog = std::function<bool(std::string_view group, std::string_view topic)>;
+
 class SubscriptionReplicator {
  public:
   static constexpr std::int64_t kIntervalMs = 5000;
 
   // All references must outlive this object.
   SubscriptionReplicator(const state::StateMachine& machine, state::Proposals& proposals,
-                         Clock& clock);
+                         Clock& clock, HasBacklog has_backlog);
 
   // Replicates changes to an online group's subscriptions, now or in a later write_due().
   void note(const std::string& name, const ConsumerGroup& online, Heard heard);
@@ -75,6 +79,9 @@ class SubscriptionReplicator {
     Heard heard = Heard::kPart;
   };
 
+  // Returns the subscriptions to replicate for a group. `known` is the replicated entry, or null.
+  state::GroupSubscriptions wanted(std::string_view name, const state::GroupSubscriptions* known,
+                                   const ConsumerGroup& online, Heard heard) const;
   bool may_write() const;
   bool is_due(const Pace& pace) const;
   void write(const std::string& name, const ConsumerGroup& online, Pace& pace);
@@ -82,6 +89,7 @@ class SubscriptionReplicator {
   const state::StateMachine& machine_;
   state::Proposals& proposals_;
   Clock& clock_;
+  HasBacklog has_backlog_;
   std::map<std::string, Pace, std::less<>> groups_;
   Lifetime lifetime_;
 };

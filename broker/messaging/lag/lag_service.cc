@@ -151,6 +151,11 @@ bool LagService::has_left(std::string_view group, std::string_view topic) const 
          topic != bound_topic_of(context_, group) && agree_on_topics(*online);
 }
 
+bool LagService::has_given_up(std::string_view group, std::string_view topic) const {
+  const auto* const replicated = context_.storage.proposals().find_subscriptions(group);
+  return has_left(group, topic) && (replicated == nullptr || replicated->find(topic) == nullptr);
+}
+
 bool LagService::consumes(std::string_view group, std::string_view topic) const {
   const ConsumerGroup* const online = clients_.consumers(group);
   const auto* const replicated = context_.storage.state().subscriptions().find(group);
@@ -192,7 +197,7 @@ std::vector<std::string> LagService::queues_through(std::string_view group,
                                                     std::string_view topic) const {
   // Lite topics are not listed, because their lag is reported under their parent topic.
   const auto queue = resolve_queue(context_, topic);
-  if (!queue || queue->kind == QueueKind::kLiteTopic || has_left(group, topic)) return {};
+  if (!queue || queue->kind == QueueKind::kLiteTopic || has_given_up(group, topic)) return {};
   std::vector<std::string> names = pop_retry_topics(context_.storage.proposals(), group, topic);
   std::erase_if(names,
                 [&](const auto& retries) { return !has_stored_messages(context_, retries); });
@@ -204,7 +209,9 @@ std::vector<std::string> LagService::topics_of(const std::string& group) const {
   std::set<std::string> topics;
   for (const auto& named :
        {context_.storage.offsets().topics_of(group), subscribed_topics(group)}) {
-    for (const std::string& topic : named) topics.insert_range(queues_through(group, topic));
+    for (const std::string& topic : named) {
+      if (!has_left(group, topic)) topics.insert_range(queues_through(group, topic));
+    }
   }
   return {topics.begin(), topics.end()};
 }
@@ -224,6 +231,22 @@ std::optional<QueueOffset> LagService::first_to_read(const state::QueueKey& of,
       id < topic.config.read_queue_nums && (topic.config.perm & protocol::kPermRead) != 0;
   if (!is_readable && !offsets.query(group, name, id)) return std::nullopt;
   return first_unconsumed(of, queue);
+}
+
+bool LagService::has_backlog(std::string_view group, std::string_view topic) const {
+  if (reading_of(group) != GroupReading::kOffsets) return false;
+  for (const std::string& name : queues_through(group, topic)) {
+    const auto named = resolve_queue(context_, name);
+    if (!named) continue;
+    for (const std::int32_t id :
+         named->is_linked() ? std::vector{0} : context_.storage.queues().queue_ids(name)) {
+      const QueueBounds queue = named->bounds(id);
+      if (first_to_read({std::string(group), name, id}, *named, queue).value_or(queue.max) <
+          queue.max)
+        return true;
+    }
+  }
+  return false;
 }
 
 QueueOffset LagService::first_unconsumed(const state::QueueKey& of,

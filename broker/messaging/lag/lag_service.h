@@ -59,6 +59,9 @@ class LagService {
   bool broadcasts(std::string_view group) const;
   // Whether the group is online but does not subscribe to the topic. Always false for retry topics.
   bool has_left(std::string_view group, std::string_view topic) const;
+  // Whether the group has left the topic, and has no backlog from the time before. It then holds
+  // none of the topic's messages, whatever its offsets are.
+  bool has_given_up(std::string_view group, std::string_view topic) const;
   // Whether the group has subscribed to the topic, read it or has an offset in it.
   bool consumes(std::string_view group, std::string_view topic) const;
   // The existing topics in which the group can have lag, sorted.
@@ -70,11 +73,13 @@ class LagService {
   // The names need not exist, and may repeat.
   std::vector<std::string> subscribed_topics(std::string_view group) const;
   // The topic and its POP retry topics with messages. Empty if the topic does not exist, is a lite
-  // topic, or the group has left it.
+  // topic, or the group has given it up.
   std::vector<std::string> queues_through(std::string_view group, std::string_view topic) const;
   // Returns nullopt if the group has never read the queue and cannot read it.
   std::optional<QueueOffset> first_to_read(const state::QueueKey& of, const NamedQueue& topic,
                                            const QueueBounds& queue) const;
+  // Whether any of these queues has a message that the group has not passed, whatever its filter.
+  bool has_backlog(std::string_view group, std::string_view topic) const;
   // Whether the group reads the lite topics of `topic` instead of its queues.
   static bool consumes_lites(const NamedQueue& topic, std::string_view group);
 

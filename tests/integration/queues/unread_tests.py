@@ -15,6 +15,7 @@ from harness.tenants import ADMIN, Session
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
 from wire import remoting
+from wire.framework import heartbeat_body
 
 KINDS = ("topic", "retry topic", "static topic", "lite topic", "light message queue")
 SMALL_FILES = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
@@ -54,6 +55,15 @@ class Log:
     def commit(self, group, topic, offset):
         self.session.must(codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {"groupName": group})
         self.session.must(codes.UPDATE_CONSUMER_OFFSET, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
+
+    def consumer(self, group, *topics):
+        """A session that is online as the group's only consumer."""
+        session = Session(self.broker.address, None)
+        session.must(codes.HEART_BEAT, heartbeat_body("consumer", group, topics))
+        return session
+
+    def stop(self, session, group):
+        session.must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup=group)
 
     def publish(self, topic, *texts, attributes=""):
         self.session.create_topic(topic, attributes)
@@ -162,6 +172,70 @@ def who_holds(context):
     assert log.is_trimmed_to(reserved) and log.bodies("audit") == ["consumed"]
     restart_days_later([broker], 31)
     assert Log(broker).is_trimmed_to(end)
+
+
+@test("unread.a-dropped-topic-is-held-from-its-backlog-on-until-a-reset")
+def dropped(context):
+    members = Group(context, *SMALL_FILES, "flushDiskType=SYNC_FLUSH")
+    members.start()
+    log = Log(members.leader())
+    topics = {"done": "consumed", "without-offset": "first", "with-offset": "second"}
+    for group, topic in topics.items():
+        log.session.create_topic(topic)
+        log.stop(log.consumer(group, topic, "other"), group)
+    log.commit("with-offset", "second", 0)
+    log.publish("consumed", "one")
+    log.commit("done", "consumed", 1)
+    log.stop(log.consumer("done", "other"), "done")
+    log.publish("consumed", "after the group has left")
+    log.commit("witness", "consumed", 2)
+    files = {}
+    for group in ("without-offset", "with-offset"):
+        files[group] = log.next_file()
+        log.publish(topics[group], "unread")
+        log.commit("witness", topics[group], 1)
+        log.stop(log.consumer(group, "other"), group)
+    end = log.next_file()
+    members.converge()
+    restart_days_later(members.members, 5)
+    log = Log(members.leader())
+    online = [log.consumer(group, "other") for group in topics]
+    for group, file in files.items():
+        assert log.is_trimmed_to(file), group
+        assert log.bodies(topics[group]) == ["unread"]
+        log.session.must(codes.INVOKE_BROKER_TO_RESET_OFFSET, group=group, topic=topics[group], timestamp=-1, isForce="true")
+        log.publish(topics[group], "after the reset")
+        log.commit("witness", topics[group], 2)
+    assert log.is_trimmed_to(end)
+    end = log.next_file()
+    members.converge()
+    restart_days_later(members.members, 10)
+    log = Log(members.leader())
+    online = [log.consumer(group, "other") for group in topics]
+    assert log.is_trimmed_to(end)
+    for session, group in zip(online, topics, strict=True):
+        log.stop(session, group)
+
+
+@test("unread.one-among-thousands-of-topics-and-groups-holds-the-log")
+def thousands(context):
+    broker = context.broker(*SMALL_FILES, "flushDiskType=ASYNC_FLUSH")
+    broker.start()
+    log = Log(broker)
+    for number in range(2000):
+        log.publish(f"topic-{number:04}", "consumed")
+        log.commit(f"group-{number:04}", f"topic-{number:04}", 1)
+    files = {}
+    for number in (1999, 1000, 0):
+        files[number] = log.next_file()
+        log.publish(f"topic-{number:04}", "unread")
+    end = log.next_file()
+    restart_days_later([broker], 5)
+    log = Log(broker)
+    for number, file in files.items():
+        assert log.is_trimmed_to(file), number
+        log.commit(f"group-{number:04}", f"topic-{number:04}", 2)
+    assert log.is_trimmed_to(end)
 
 
 @test("unread.a-written-retention-deletes-unread-messages-and-dead-letters")

@@ -53,6 +53,19 @@ def settings(context):
            [delay.seconds for delay in got.backoff_policy.customized_backoff.next][:4]), (True, 32, 20, 5, [1, 5, 10, 30]), "of a consumer")
 
 
+@test("call.a-new-group-consumes-a-fifo-topic-in-order")
+def new_group_in_order(context):
+    differs(context, "the proxy creates every group with concurrent delivery")
+    for kind, in_order in (("FIFO", True), ("NORMAL", False)):
+        for address in context.grpc:
+            topic, group, client = topic_of(context, kind), unique("group"), Client(address, context.user)
+            equal(ok(client.introduce(topic, group)).settings.subscription.fifo, in_order, f"the settings for a {kind} topic")
+            for body in (b"first", b"second"):
+                client.send(topic, body, **({"message_group": "key"} if in_order else {}))
+            client.take(topic, group, count=1)
+            equal(not client.receive(topic, group, wait=1), in_order, "the second message waits")
+
+
 @test("call.illegal-messages")
 def illegal(context):
     client, topic, later = connect(context), topic_of(context, "NORMAL"), topic_of(context, "DELAY")
@@ -152,6 +165,35 @@ def producer_heartbeat(context):
     ok(client.call("Heartbeat", group={"name": context.group()}, client_type="PRODUCER"))
     asked = client.command().recover_orphaned_transaction_command
     equal(asked.message.system_properties.message_id, sent.message_id, "the checked message")
+
+
+@test("call.checks-go-to-the-sender-while-it-is-connected")
+def checks_of_sender(context):
+    differs(context, "the proxy asks any producer of the topic")
+    topic = topic_of(context, "TRANSACTION")
+    sender, other = Client(context.grpc[-1], context.user), connect(context)
+    for client in (sender, other):
+        ok(client.introduce(topic))
+
+    def send_half(client):
+        return client.send(topic, message_type="TRANSACTION", born_timestamp=time_of(time.time()))
+
+    def answer_a_check(client):
+        asked = client.command().recover_orphaned_transaction_command
+        message_id = asked.message.system_properties.message_id
+        ids = {"message_id": message_id, "transaction_id": asked.transaction_id}
+        ok(client.call("EndTransaction", topic={"name": topic}, resolution="COMMIT", source="SOURCE_SERVER_CHECK", **ids))
+        return message_id
+
+    waiting = {send_half(sender).message_id for _ in range(4)}
+    own = send_half(other).message_id
+    equal(answer_a_check(other), own, "the first check of the other producer")
+    while waiting:
+        waiting.discard(answer_a_check(sender))
+    orphan = send_half(sender).message_id
+    sender.close()
+    while answer_a_check(other) != orphan:
+        pass
 
 
 @test("call.properties-that-are-not-reserved")

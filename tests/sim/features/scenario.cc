@@ -197,14 +197,35 @@ class Scenario {
       if (group.style != kBroadcast) continue;  // the broker cannot know what these have read
       for (Message& message : ledger_.messages) message.excused.insert(group.name);
     }
+    Group* const dropping = drop_a_subscription();
     const bool fills_disks = !has(kTiering) && dice_for("absence").one_in(3);
     note_event(fills_disks ? "the disks fill up" : "four days pass");
     for (const Member& member : cluster_.members) member.disk->is_nearly_full = fills_disks;
     if (!fills_disks) world().leap(kHour * 24 * 4 * 1000);
     sleep_ms(kMinute);
     for (const Member& member : cluster_.members) member.disk->is_nearly_full = false;
+    if (dropping != nullptr) {
+      ++dropping->deployment;
+      start_consumers(*dropping);
+    }
     workload_.is_consuming = true;
     drain();
+  }
+
+  // Deploys one group without its topic, and lets the others consume. Returns that group, if any.
+  Group* drop_a_subscription() {
+    Dice dice = dice_for("dropped subscription");
+    Group& group = workload_.groups[static_cast<std::size_t>(
+        dice.below(static_cast<int>(workload_.groups.size())))];
+    if (!has(kStyleChanges) || group.style == kBroadcast) return nullptr;
+    sleep_ms(kMinute);  // messages that are due later would not be part of the backlog
+    note_event(group.name + " is deployed without its topic");
+    ++group.deployment;
+    spawn([this, &group] { run_consumer_of_another_topic(workload_, group); });
+    sleep_ms(kMinute);
+    workload_.is_consuming = true;
+    sleep_ms(kMinute);
+    return &group;
   }
 
   Cluster cluster_;

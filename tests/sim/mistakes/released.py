@@ -215,4 +215,11 @@ MISTAKES = [
         "false",
         needs="absences,tiering",
     ),
+    Mistake(
+        "a dropped subscription releases its backlog",
+        "broker/messaging/lag/lag_service.cc",
+        "if («reading_of(group) != GroupReading::kOffsets») return false;",
+        "!group.empty()",
+        needs="absences,style-changes",
+    ),
 ]

@@ -47,7 +47,11 @@ class SubscriptionReplicatorTest : public ::testing::Test {
   state::FakeCommandLog log_{machine_};
   state::OffsetManager offsets_{machine_, log_, clock_};
   state::Proposals proposals_{machine_, log_, offsets_, clock_};
-  SubscriptionReplicator keeper_{machine_, proposals_, clock_};
+  std::set<std::string, std::less<>> backlogs_;
+  HasBacklog has_backlog_ = [this](std::string_view, std::string_view topic) {
+    return backlogs_.contains(topic);
+  };
+  SubscriptionReplicator keeper_{machine_, proposals_, clock_, has_backlog_};
   ConsumerGroup online_;
   bool is_online_ = true;
 };
@@ -64,6 +68,22 @@ TEST_F(SubscriptionReplicatorTest, TheFirstHeartbeatIsWrittenAtOnceAndItsRepetit
   note(all);
   write_due();
   EXPECT_EQ(log_.pending(), 0U);
+}
+
+TEST_F(SubscriptionReplicatorTest, ADroppedTopicStaysWhileItHasABacklog) {
+  const auto kept = subscription("kept", "*", 1), behind = subscription("behind", "A", 1);
+  note({kept, behind, subscription("consumed", "*", 1), subscription("%RETRY%g", "*", 1)});
+  const auto after_a_heartbeat = [&] {
+    log_.commit_all();
+    clock_.advance_ms(SubscriptionReplicator::kIntervalMs);
+    note({kept});
+    log_.commit_all();
+    return *known();
+  };
+  backlogs_ = {"behind", "%RETRY%g"};
+  EXPECT_EQ(after_a_heartbeat(), subscriptions({kept, behind}));
+  backlogs_ = {"consumed"};
+  EXPECT_EQ(after_a_heartbeat(), subscriptions({kept}));
 }
 
 TEST_F(SubscriptionReplicatorTest, TheFirstStartOfAGroupStays) {
@@ -236,7 +256,7 @@ TEST_F(SubscriptionReplicatorTest, BelowItsFeatureLevelNothingIsProposedUntilItR
   state::FakeCommandLog log(machine);
   state::OffsetManager offsets(machine, log, clock_);
   state::Proposals proposals(machine, log, offsets, clock_);
-  SubscriptionReplicator keeper(machine, proposals, clock_);
+  SubscriptionReplicator keeper(machine, proposals, clock_, has_backlog_);
   proposals.begin_term(Term(1));
   proposals.set_feature_level(state::kSubscriptionsLevel - 1, {});
   proposals.put_groups({state::group("g")}, {});

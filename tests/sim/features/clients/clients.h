@@ -10,6 +10,8 @@ namespace gantry::featuresim {
 // `number` selects one of kOrderKeys.
 void run_producer(Workload& workload, Ledger& ledger, const Topic& topic, std::size_t number);
 void run_pull_consumer(Workload& workload, Ledger& ledger, const Group& group);
+// A deployment of the group that only sends heartbeats, without the group's topic.
+void run_consumer_of_another_topic(const Workload& workload, const Group& group);
 // By remoting or gRPC. A group may have several.
 void run_pop_consumer(Workload& workload, Ledger& ledger, const Group& group, int number);
 // A user who may do everything except with the secret topic, and who tries to get at that.

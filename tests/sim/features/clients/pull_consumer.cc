@@ -250,4 +250,15 @@ void run_pull_consumer(Workload& workload, Ledger& ledger, const Group& group) {
   consumers.emplace_back(new PullConsumer(workload, ledger, group))->run();
 }
 
+void run_consumer_of_another_topic(const Workload& workload, const Group& group) {
+  protocol::ConsumerData consumer;
+  consumer.group_name = group.name;
+  consumer.subscriptions = {protocol::build_subscription("another", "*", "TAG").value()};
+  static std::deque<RemotingSession*> sessions;
+  RemotingSession& session =
+      *sessions.emplace_back(new RemotingSession(group.name + "-elsewhere", "app"));
+  session.refresh_route();
+  session.keep_alive({workload, group}, {{}, {}, {consumer}});
+}
+
 }  // namespace gantry::featuresim

@@ -51,7 +51,6 @@ std::vector<std::string> draw_settings(int member) {
       "enableTopicMessageTypeCheck=false",
       "messageDelayLevel=1s 3s 20s 2h",
       "transactionCheckInterval=3000",
-      "transactionCheckMax=1000",
       "forwardAfterStopMillis=3000",
       "tierDeleteAfter=120",
       "messageIndexEnable=false",  // the key index has threads of its own
