@@ -26,12 +26,13 @@ TOO_MANY = (2, 2017, 2018)  # open transactions, lite topics, and subscriptions 
 
 def flood(connection, what, request, at_once=500):
     """Sends `request(0)`, `request(1)`, ... until one is refused."""
-    for first in itertools.count(0, at_once):
+    for first in range(0, 2_000_000, at_once):
         answers = answers_to(connection, [request(number) for number in range(first, first + at_once)])
         if refusal := next((answer for answer in answers if answer.code != 0), None):
             assert NO_ROOM in refusal.remark or refusal.code in TOO_MANY, f"{what}: {refusal}"
             print(f"    {what}: about {first} requests were taken", flush=True)
             return
+    raise AssertionError(f"{what}: no request was refused")
 
 
 def long_group(number):
@@ -51,7 +52,7 @@ def fill_with_long_names(c):
 
 
 def fill_with_small_entries(c):
-    half = {**send_ext(LONG_TOPIC, 0, remoting.properties_text(transactional("KEY", "greedy"))), "f": "4"}
+    half = {**send_ext(LONG_TOPIC, 0, remoting.properties_text(transactional("KEY", "greedy"))), "a": "greedy", "f": "4"}
     flood(c, "transactions", lambda _: encoded(310, half, "half"))
     send = encoded(310, send_ext("Chats", 0, f"__LITE_TOPIC\x01{'X' * 64}\x02"), "x")
     flood(c, "lite topics", lambda n: send.replace(b"X" * 64, b"%064d" % n))
@@ -178,7 +179,7 @@ def large_and_waiting(context):
                             "timerMaxDelaySec=86400", inside=little(context))
     broker.start()
     broker.create_topic("Large", 1)
-    half = {**send_ext("Large", 0, remoting.properties_text(transactional("KEY", "greedy"))), "f": "4"}
+    half = {**send_ext("Large", 0, remoting.properties_text(transactional("KEY", "greedy"))), "a": "greedy", "f": "4"}
     with Innocent(produce_and_consume(broker)), broker.connect(60) as c:
         for ext in [half] * 70 + [send_ext("Large", 0, "TIMER_DELAY_SEC\x013600\x02")] * 70:
             answer = c.call(310, ext, bytes(4_000_000))

@@ -307,7 +307,7 @@ def kept(context):
     broker.start()
     broker.create_topic("Half", 1)
     half = send_ext("Half", 0, remoting.properties_text(transactional("KEY", "greedy")))
-    halves = 1000 * remoting.encode_json(310, {**half, "f": "4"}, b"half")
+    halves = 1000 * remoting.encode_json(310, {**half, "a": "greedy", "f": "4"}, b"half")
     with Innocent(produce_and_consume(broker)), broker.connect(60) as greedy:
         taken = []
         for group in range(21):
