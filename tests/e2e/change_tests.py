@@ -12,7 +12,7 @@ from harness.shell import ROOT, kubectl, run, say
 from page import example
 from suite import expect, test
 
-EARLIER = "8a3e40b"
+EARLIER = "c408a99"
 VALUES = managed.merged(managed.QUICK, {"security": {"enabled": False}, "broker": {"nodeSelector": nodes.POOL}})
 mq = managed.Cluster(PREFIX)
 

@@ -16,7 +16,7 @@ from harness.shell import ROOT, kubectl, run, say
 from harness.site import LITTLE, PREFIX, site
 from suite import Skip, expect, test
 
-EARLIER = "d9c9b18"
+EARLIER = "c408a99"
 TOPICS, BUSY_ESTATE = 500, 50
 PATIENCE = 1200  # seconds for one change
 # Each stream has a topic and a group of its name, apart from `estate`, which has many topics.
@@ -205,7 +205,7 @@ def switch_to(tag):
 def upgrade_operator():
     before = scene.mq.uids()
     managed.install_operator()
-    until("the new operator to see the cluster", lambda: "gantry.secrets.mq" in scene.mq.kubectl("get", "secrets"), interval=2)
+    scene.change({"upgrade": {"waveSeconds": 5}})  # the new operator has to act on the cluster
     expect(scene.mq.uids() == before, "brokers were restarted")
 
 

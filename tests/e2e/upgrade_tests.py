@@ -9,7 +9,7 @@ from harness.shell import ROOT, run, say
 from harness.site import PREFIX, SINGLE, site, values
 from suite import expect, test
 
-EARLIER, EARLIER_LEVEL = "d9c9b18", 18
+EARLIER, EARLIER_LEVEL = "c408a99", 19
 BROKEN = {"broker": {"config": {"tlsServerCertPath": "/absent.crt", "tlsServerKeyPath": "/absent.key"}}}
 
 
