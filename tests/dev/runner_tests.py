@@ -83,7 +83,7 @@ suite_processes() { [ -e ended ] && echo '4 passed, 0 failed'; }
 """
 
 
-@test("report.counts-the-simulators-that-run-beside-the-java-clients")
+@test("report.counts-the-simulators-that-run-beside-other-suites")
 def simulators():
     for ending, failed in (("true", 0), ("false | cat", 1), ("kill -KILL 0", 1)):
         with tempfile.TemporaryDirectory() as folder:

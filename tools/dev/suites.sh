@@ -3,7 +3,7 @@
 # The suites of ./dev test. Suite NAME is the function suite_NAME. It prints a line per test and one or more lines
 # "N passed, N failed". docs/internals/testing.md describes each of them.
 
-# These use only build/release, and run the same tests every time. test.sh starts sim together with java.
+# These use only build/release, and run the same tests every time. test.sh starts sim beside the suites before it.
 quick_suites=(dev compat corpora unit java sim processes)
 full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients interop-chart docker smoke e2e managed rehearsal sanitized fuzz races upgrade lint)
 other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)

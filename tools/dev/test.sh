@@ -31,8 +31,8 @@ case "$*" in
   '' | full) prepare_quick_suites || { printf 'failed: the build\n0 passed, 1 failed\n'; exit 1; } ;;
 esac
 
-# The Java clients mostly wait, and the simulators have a virtual clock, so neither disturbs the other. The simulators
-# get the lowest priority, and a process group of their own, which the trap kills.
+# The suites before sim leave a core idle for much of their time. The simulators use it, because they have a virtual
+# clock. They get the lowest priority, and a process group of their own, which the trap kills.
 simulators=
 trap '[ -z "$simulators" ] || kill -- "-$simulators" 2> /dev/null' EXIT
 start_simulators() {
@@ -42,13 +42,11 @@ start_simulators() {
 }
 
 mkdir -p build/test-logs
+[ $# -gt 0 ] || start_simulators
 logs=()
 for suite in "${suites[@]}"; do
   logs+=("build/test-logs/$suite.log")
   echo "== suite ${#logs[@]} of ${#suites[@]}: $suite, after $SECONDS s"
-  if [ $# -eq 0 ] && [ "$suite" = java ]; then
-    start_simulators
-  fi
   if [ -n "$simulators" ] && [ "$suite" = sim ]; then
     wait "$simulators"
     simulators=
