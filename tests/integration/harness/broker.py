@@ -168,7 +168,7 @@ class Broker:
             return answer.status, text, location
 
     def metric(self, name):
-        with socket.create_connection((self.host, self.http_port), 10) as s:
+        with socket.create_connection((self.host, self.http_port), 60) as s:  # a scrape may collect for 8 s before it responds
             s.sendall(b"GET /metrics HTTP/1.0\r\n\r\n")
             text = b""
             while chunk := s.recv(1 << 16):
