@@ -234,7 +234,7 @@ def sidecars(context):
     configure(front, "fileReservedTime=1")  # a difference has its series only while it lasts
     west.wait("the difference", lambda: 'setting="fileReservedTime"' in front.request("GET", "/metrics")[1])
     assert set(re.findall(f"# TYPE {name}", front.request("GET", "/metrics")[1])) == set(re.findall(f"`{name}`", page))
-    configure(front, "fileReservedTime=72")
+    configure(front, "fileReservedTime=")
 
     command = [BINARIES / "gantry-sidecar", "drain", "--broker-http-address", f"http://127.0.0.1:{front.http_port}"]
     done = subprocess.run(command, capture_output=True, text=True, check=True)

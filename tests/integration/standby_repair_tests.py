@@ -94,7 +94,7 @@ def whole_set(context):
 def upload(context):
     east, west = two_sites(context, *tiered_settings(context), linked=True)
     primary = east.front()
-    acked = send(primary, "T", 50, size=10_000)  # less than a file, so nothing is uploaded yet
+    acked = send(primary, "T", 20, size=10_000)  # with those in flight less than a file, so nothing is uploaded yet
     west.await_copy_of(east)
     corrupt(primary, page_of(primary, acked[0, 5]))
     west.await_copy_of(east)
