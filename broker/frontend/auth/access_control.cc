@@ -373,7 +373,8 @@ MessageCheck AccessControl::request_message_check(const Exchange& exchange, std:
 }
 
 bool AccessControl::may_hide_messages(const Exchange& exchange, std::string_view source) const {
-  if (!message_check(exchange, source)) return false;
+  if (!checks_messages_of(source) || !request_message_check(exchange, source, access::kSub))
+    return false;
   const Client client = requesting_client(exchange);
   const access::User* const known = context_.storage.state().users().find(client.user);
   return known == nullptr ||
