@@ -176,9 +176,9 @@ def who_holds(context):
 
 @test("unread.a-dropped-topic-is-held-from-its-backlog-on-until-a-reset")
 def dropped(context):
-    members = Group(context, *SMALL_FILES, "flushDiskType=SYNC_FLUSH")
-    members.start()
-    log = Log(members.leader())
+    broker = context.broker(*SMALL_FILES, "flushDiskType=SYNC_FLUSH")
+    broker.start()
+    log = Log(broker)
     topics = {"done": "consumed", "without-offset": "first", "with-offset": "second"}
     for group, topic in topics.items():
         log.session.create_topic(topic)
@@ -196,9 +196,8 @@ def dropped(context):
         log.commit("witness", topics[group], 1)
         log.stop(log.consumer(group, "other"), group)
     end = log.next_file()
-    members.converge()
-    restart_days_later(members.members, 5)
-    log = Log(members.leader())
+    restart_days_later([broker], 5)
+    log = Log(broker)
     online = [log.consumer(group, "other") for group in topics]
     for group, file in files.items():
         assert log.is_trimmed_to(file), group
@@ -208,9 +207,8 @@ def dropped(context):
         log.commit("witness", topics[group], 2)
     assert log.is_trimmed_to(end)
     end = log.next_file()
-    members.converge()
-    restart_days_later(members.members, 10)
-    log = Log(members.leader())
+    restart_days_later([broker], 10)
+    log = Log(broker)
     online = [log.consumer(group, "other") for group in topics]
     assert log.is_trimmed_to(end)
     for session, group in zip(online, topics, strict=True):
