@@ -148,8 +148,12 @@ TEST_F(Subscriptions, FollowHeartbeatsWhenTheirIntervalIsOver) {
   EXPECT_THAT(pulled(kVersion + 1), ElementsAre("b"));
 }
 
-TEST_F(Subscriptions, OfATopicThatIsNotListedAnyMoreGo) {
+TEST_F(Subscriptions, OfAConsumedTopicThatIsNotListedAnyMoreGo) {
   heartbeat("A");
+  const Command committed =
+      rig_.call(RequestCode::kUpdateConsumerOffset,
+                {{"consumerGroup", "G"}, {"topic", "T"}, {"queueId", "0"}, {"commitOffset", "3"}});
+  ASSERT_EQ(committed.code, 0);
   rig_.clock.move(std::chrono::seconds(5));
   heartbeat("A", kVersion, [](protocol::HeartbeatData& heartbeat) {
     heartbeat.consumers.front().subscriptions.front().topic = "Other";
