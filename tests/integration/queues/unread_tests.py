@@ -24,8 +24,7 @@ SMALL_FILES = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
 def restart_days_later(brokers, days):
     library = subprocess.check_output(["faketime", "-f", "+0", "printenv", "LD_PRELOAD"], text=True).strip()
     for broker in brokers:
-        # A leader that stops last writes a record. Members that get it after the restart take the days for a clock step.
-        broker.kill() if len(brokers) > 1 else broker.stop()
+        broker.stop()
     for broker in brokers:
         broker.inside = ["env", f"LD_PRELOAD={library}", f"FAKETIME=+{days}d", "DONT_FAKE_MONOTONIC=1"]
         broker.start()
