@@ -100,7 +100,11 @@ final class TransactionTests {
             public LocalTransactionState checkLocalTransaction(MessageExt message) {
                 List<String> times = checks.computeIfAbsent(Inbox.text(message),
                     body -> new CopyOnWriteArrayList<>());
-                times.add(message.getUserProperty("TRANSACTION_CHECK_TIMES"));
+                String number = message.getUserProperty("TRANSACTION_CHECK_TIMES");
+                // A leader that has not got the response repeats the check under its number.
+                if (!times.contains(number)) {
+                    times.add(number);
+                }
                 if (times.size() < 2) {
                     return LocalTransactionState.UNKNOW;
                 }
@@ -113,14 +117,8 @@ final class TransactionTests {
         producer.sendMessageInTransaction(Case.message(topic, "Commit", "kept"), null);
         inbox.await("the message that is committed", 150, all -> all.size() == 1);
         Check.equal(inbox.bodies(), List.of("kept"), "bodies");
-        for (List<String> times : List.of(checks.get("kept"), checks.get("dropped"))) {
-            if (c.env.members == 1) {
-                Check.equal(times, List.of("1", "2"), "numbers of the checks");
-            } else {
-                // A new leader has not seen the response to a check, so it repeats its number.
-                Check.that(String.join(" ", times).matches("1( 1)*( 2)*"), "numbers of the checks: " + times);
-            }
-        }
+        Check.equal(checks.get("kept"), List.of("1", "2"), "numbers of the checks");
+        Check.equal(checks.get("dropped"), List.of("1", "2"), "numbers of the checks");
         c.send(topic, 0, "T", "end");
         inbox.await(2);
         Check.equal(inbox.bodies().get(1), "end", "nothing else came");
