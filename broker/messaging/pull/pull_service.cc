@@ -189,8 +189,9 @@ bool PullService::admit_again(PullPlace& pull) {
   if (request.has(PullRequest::kFlagSubscription))
     return !rules_.is_outdated(request.group, request.topic, request.subscription, pull.subscribed);
   auto filter = rules_.filter_for(request);
-  if (filter) pull.filter = *std::move(filter);
-  return filter.has_value();
+  if (!filter) return false;
+  pull.filter = *std::move(filter);
+  return true;
 }
 
 void PullService::resolve(PullPlace& pull) {

@@ -98,6 +98,7 @@ void DeadLetterMover::move_next() {
 std::optional<DeadLetterMover::Moved> DeadLetterMover::copy_some(LogLookup& lookup,
                                                                  const Queue& queue) {
   const QueueBounds letters = held(queue);
+  if (letters.local == nullptr) return std::nullopt;
   std::vector<std::pair<QueueOffset, std::string>> read;
   std::size_t bytes = 0;
   for (QueueOffset offset = letters.min;
