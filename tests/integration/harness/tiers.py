@@ -70,7 +70,8 @@ SLOW = ("trends.*", "standby.*", "standby-commands.*", "standby-operator.*", "ti
         "diagnosis.an-ordered-*",
         "lag.waiting-retries-have-*", "loads.only-the-leader-*",
         "name-conflict.*-a-lost-host", "name-conflict.*-a-failover",
-        "transaction.a-former-leader-forwards-*", "member-secret.follows-access-control-*")
+        "transaction.a-former-leader-forwards-*", "member-secret.follows-access-control-*",
+        "unread.a-set-holds-*")
 PATTERNS = (*HEAVY, *REQUIRED, *TIMED, *OTHER_LONG, *SLOW)
 
 

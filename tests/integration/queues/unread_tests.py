@@ -174,11 +174,8 @@ def who_holds(context):
     assert Log(broker).is_trimmed_to(end)
 
 
-@test("unread.a-dropped-topic-is-held-from-its-backlog-on-until-a-reset")
-def dropped(context):
-    broker = context.broker(*SMALL_FILES, "flushDiskType=SYNC_FLUSH")
-    broker.start()
-    log = Log(broker)
+def check_dropped_topics(brokers, leader, converge):
+    log = Log(leader())
     topics = {"done": "consumed", "without-offset": "first", "with-offset": "second"}
     for group, topic in topics.items():
         log.session.create_topic(topic)
@@ -196,8 +193,9 @@ def dropped(context):
         log.commit("witness", topics[group], 1)
         log.stop(log.consumer(group, "other"), group)
     end = log.next_file()
-    restart_days_later([broker], 5)
-    log = Log(broker)
+    converge()
+    restart_days_later(brokers, 5)
+    log = Log(leader())
     online = [log.consumer(group, "other") for group in topics]
     for group, file in files.items():
         assert log.is_trimmed_to(file), group
@@ -207,12 +205,27 @@ def dropped(context):
         log.commit("witness", topics[group], 2)
     assert log.is_trimmed_to(end)
     end = log.next_file()
-    restart_days_later([broker], 10)
-    log = Log(broker)
+    converge()
+    restart_days_later(brokers, 10)
+    log = Log(leader())
     online = [log.consumer(group, "other") for group in topics]
     assert log.is_trimmed_to(end)
     for session, group in zip(online, topics, strict=True):
         log.stop(session, group)
+
+
+@test("unread.a-dropped-topic-is-held-from-its-backlog-on-until-a-reset")
+def dropped(context):
+    broker = context.broker(*SMALL_FILES, "flushDiskType=SYNC_FLUSH")
+    broker.start()
+    check_dropped_topics([broker], lambda: broker, lambda: None)
+
+
+@test("unread.a-set-holds-a-dropped-topic-until-a-reset")
+def dropped_on_a_set(context):
+    members = Group(context, *SMALL_FILES, "flushDiskType=SYNC_FLUSH")
+    members.start()
+    check_dropped_topics(members.members, members.leader, members.converge)
 
 
 @test("unread.one-among-thousands-of-topics-and-groups-holds-the-log")
