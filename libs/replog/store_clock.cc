@@ -8,8 +8,9 @@ namespace {
 constexpr std::int64_t kStoreMsMax = 1'000'000'000'000'000;  // the year 33658; peers may send more
 // 1/kSlowness of the time is lost while the wall clock is behind
 constexpr std::int64_t kSlowness = 4;
-constexpr std::int64_t kFreshUs = 100;  // now_ms() reuses its result for this long
-constexpr std::int64_t kCloseMs = 500;  // roughly the error in measuring another member's clock
+constexpr std::int64_t kFreshUs = 100;      // now_ms() reuses its result for this long
+constexpr std::int64_t kCloseMs = 500;      // roughly the error in measuring another member's clock
+constexpr std::int64_t kRecentMs = 30'000;  // a record that is no older counts as just written
 }  // namespace
 
 StoreClock::Median StoreClock::Median::of(
@@ -41,8 +42,13 @@ void StoreClock::set(std::int64_t store_ms) {
 }
 
 void StoreClock::heard(std::int64_t store_ms) {
+  // A record's time can be long past: this member may be catching up, and a restarted leader begins
+  // its term with the time of its last record. Taking that for the present would turn the time in
+  // between into a clock step. The wall clock, which may have been set, is only the second witness.
+  const bool is_recent = (known_ && store_ms >= passing_ms() - kRecentMs) ||
+                         (store_ms > 0 && store_ms >= time_of_day_ms() - kRecentMs);
   set(store_ms);
-  known_ = store_ms > 0;
+  known_ = is_recent;
 }
 
 void StoreClock::recovered(std::int64_t store_ms) {

@@ -35,8 +35,8 @@ class StoreClock {
   // This member's wall clock, unless it is clearly ahead of judged_wall_ms().
   std::int64_t time_of_day_ms() const;
 
-  // Set the clock to the last record's store time. Use heard() if the record was just written, and
-  // recovered() if it was written before this process started.
+  // Set the clock to the last record's store time. Use heard() if the record came from a leader,
+  // and recovered() if it was on disk when this process started.
   void heard(std::int64_t store_ms);
   void recovered(std::int64_t store_ms);
   // Call when this member becomes the leader. An empty log starts at the wall clock's time.

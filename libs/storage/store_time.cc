@@ -68,6 +68,9 @@ void StoreTime::follow_wall_clock() {
   if (!leading_) return;
   log_.store_time_ms();  // updates lost_ms() before it is recorded
   replog::StoreClock& clock = log_.store_clock();
+  // Without a majority, the members' clocks are unknown. A record that says so could be committed
+  // after a restart, and the next leader would then take the set's downtime for a clock step.
+  if (const bool are_clocks_known = clock.judged_wall_ms() >= 0; !are_clocks_known) return;
   const std::int64_t behind_ms = clock.behind_ms();
   const bool step = behind_ms > kAgreeMs || behind_ms < -kAwaitedMaxMs;
   if (!write_down_lost(!step && behind_ms < -kAgreeMs, behind_ms) || !step) return;

@@ -8,13 +8,14 @@ import time
 from apache_store_tests import ApacheHere
 from backup_tests import back_up, restored
 from harness.broker import create_topic, pull, send_ext
-from harness.group import Group
+from harness.group import Group, restart_days_later
 from harness.runner import test
 from harness.wait import until
 from wire import remoting
 
 QUEUES = 4
 NOT_FOUND = 19
+DAY_MS = 86_400_000
 
 
 def send_timer(connection, topic, body, due_ms, queue=0):
@@ -195,3 +196,20 @@ def delivered(context):
             assert [int(c.call(30, {"topic": topic, "queueId": "0"}).ext["offset"]) for topic in ("Move", "rmq_sys_wheel_timer")] == [count] * 2
         ours.stop()
         assert next_timer() == count
+
+
+@test("timer.downtime-counts-after-a-restart-and-a-failover")
+def downtime(context):
+    """The leader stops last, without a majority. The next one writes only the start of its term, which has an old time."""
+    group = Group(context, "flushDiskType=SYNC_FLUSH")
+    group.start()
+    group.leader().create_topic("later", 1)
+    with group.leader().connect() as connection:
+        assert send_timer(connection, "later", "due", int(time.time() * 1000) + 2 * DAY_MS - 1000)
+    group.converge()
+    leader = group.leader()
+    restart_days_later([*group.followers(leader), leader], 1)
+    group.lead(group.followers(group.leader())[0])
+    group.converge()
+    restart_days_later(group.members, 2)
+    group.until("the timer", lambda: arrived(group.leader().address, "later", 1))

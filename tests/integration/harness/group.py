@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Broker sets of several members on loopback, and a recorder that never stops sending."""
+import subprocess
 import threading
 import time
 
@@ -7,6 +8,15 @@ from acknowledged import Acknowledged
 from harness.broker import READY_SECONDS, send_ext
 from harness.wait import WAIT_SECONDS, until
 from wire import remoting
+
+
+def restart_days_later(brokers, days):
+    library = subprocess.check_output(["faketime", "-f", "+0", "printenv", "LD_PRELOAD"], text=True).strip()
+    for broker in brokers:
+        broker.stop()
+    for broker in brokers:
+        broker.inside = ["env", f"LD_PRELOAD={library}", f"FAKETIME=+{days}d", "DONT_FAKE_MONOTONIC=1"]
+        broker.start()
 
 
 class Group:

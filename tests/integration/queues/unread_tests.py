@@ -3,12 +3,11 @@
 
 import json
 import os
-import subprocess
 
 import request_codes as codes
 from harness.broker import send_ext
 from harness.disk import SmallDisk
-from harness.group import Group
+from harness.group import Group, restart_days_later
 from harness.queue_kinds import FILE_BYTES, Queue, Stage
 from harness.runner import test
 from harness.tenants import ADMIN, Session
@@ -19,15 +18,6 @@ from wire.framework import heartbeat_body
 
 KINDS = ("topic", "retry topic", "static topic", "lite topic", "light message queue")
 SMALL_FILES = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
-
-
-def restart_days_later(brokers, days):
-    library = subprocess.check_output(["faketime", "-f", "+0", "printenv", "LD_PRELOAD"], text=True).strip()
-    for broker in brokers:
-        broker.stop()
-    for broker in brokers:
-        broker.inside = ["env", f"LD_PRELOAD={library}", f"FAKETIME=+{days}d", "DONT_FAKE_MONOTONIC=1"]
-        broker.start()
 
 
 class Log:

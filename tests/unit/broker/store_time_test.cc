@@ -160,6 +160,23 @@ TEST_F(StoreTimeTest, NothingIsLostThatTheLogDoesNotAllowFor) {
   EXPECT_GE(behind_ms() - behind_before_ms, kMinute / 5) << "the clock is awaited all the same";
 }
 
+// The last member of a set to stop is in this state.
+TEST_F(StoreTimeTest, ALeaderThatHearsNoMajorityLeavesWhatTheLogSaysOfTheClocks) {
+  const auto ahead_ms = [this] {
+    std::int64_t ms = 0;
+    rig_.run([&] { ms = rig_.storage().state().clock_steps().ahead_ms(); });
+    return ms;
+  };
+  const std::int64_t before_ms = ahead_ms();
+  rig_.run([&] {
+    rig_.storage().log().store_clock().judge_by([this] {
+      return replog::StoreClock::Median::of({rig_.clock.wall_ms(), std::nullopt, std::nullopt});
+    });
+  });
+  pass(minutes(1));
+  EXPECT_EQ(ahead_ms(), before_ms);
+}
+
 TEST_F(StoreTimeTest, ForwardAndBackAgain) {
   set(hours(1));
   pass(minutes(1));

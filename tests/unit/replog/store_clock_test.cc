@@ -63,6 +63,25 @@ TEST_F(StoreClockTest, AFollowerGoesOnFromWhatItHeardWhateverItsClockSays) {
   }
 }
 
+TEST_F(StoreClockTest, AnOldRecordDoesNotTellThePresentTime) {
+  store_.recovered(kStart - 2 * kHour);
+  store_.heard(kStart - kHour);
+  EXPECT_FALSE(store_.known()) << "while catching up";
+  store_.heard(kStart);
+  EXPECT_TRUE(store_.known());
+  clock_.now_ms += kHour;
+  store_.heard(kStart);
+  EXPECT_FALSE(store_.known()) << "a restarted leader has begun its term";
+}
+
+TEST_F(StoreClockTest, ARecordThatContinuesTheLastOneIsNewWhateverTheWallClockSays) {
+  store_.heard(kStart);
+  clock_.now_ms += kHour;
+  clock_.set_ms = kHour;
+  store_.heard(kStart + kHour);
+  EXPECT_TRUE(store_.known());
+}
+
 TEST_F(StoreClockTest, AfterARestartTheLeaderJudgesAndNeverGoesBack) {
   store_.judge_by([&] { return StoreClock::Median::of({clock_.now_ms}); });
   clock_.set_ms = 2 * kHour;  // this one's is wrong
