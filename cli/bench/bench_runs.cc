@@ -212,7 +212,8 @@ Outcome watch(Context& context, const BenchOptions& options, Load& load,
 Outcome confirm_taking(Context& context, const BenchOptions& options,
                        const client::QueueAddress& queue) {
   if (options.yes || options.group == BenchOptions().group) return {};
-  if (!GANTRY_TRY(subscription_of(context, queue.address, options.group, options.topic))) return {};
+  if (!GANTRY_TRY(context.broker(queue.address).subscription(options.group, options.topic)))
+    return {};
   return confirm(context, false,
                  fmt::format("Group {} has consumers of its own. Discard its messages of {}?",
                              options.group, options.topic));

@@ -119,7 +119,7 @@ class Consume {
   Outcome confirm_filter(const QueueAddress& queue) {
     if (options_.yes || options_.group.empty() || subscription_.sub_string == "*") return {};
     const auto own =
-        GANTRY_TRY(subscription_of(context_, queue.address, options_.group, options_.topic));
+        GANTRY_TRY(context_.broker(queue.address).subscription(options_.group, options_.topic));
     if (!own || own->sub_string == subscription_.sub_string) return {};
     context_.warn(fmt::format("the consumers of group {} use the filter '{}'", options_.group,
                               own->sub_string));

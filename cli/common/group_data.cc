@@ -7,7 +7,6 @@
 #include <set>
 
 #include "protocol/consumer_running_info.h"
-#include "protocol/group_bodies.h"
 #include "protocol/request_fields.h"
 #include "protocol/request_headers.h"
 
@@ -18,18 +17,6 @@ bool is_system_group(std::string_view group) {
       "TOOLS_CONSUMER",  "FILTERSRV_CONSUMER",    "SELF_TEST_C_GROUP", "CID_ONS-HTTP-PROXY",
       "CID_ONSAPI_PULL", "CID_ONSAPI_PERMISSION", "CID_ONSAPI_OWNER"};
   return group.starts_with("CID_RMQ_SYS_") || std::ranges::find(kNames, group) != kNames.end();
-}
-
-Result<std::optional<protocol::SubscriptionData>> subscription_of(Context& context,
-                                                                  const std::string& address,
-                                                                  std::string_view group,
-                                                                  std::string_view topic) {
-  const auto response = GANTRY_TRY(context.broker(address).ask(
-      protocol::make_request(protocol::RequestCode::kQuerySubscriptionByConsumer,
-                             protocol::GroupTopicHeader{.group = group, .topic = topic})
-          .with("alsoOffline", "true")));
-  return GANTRY_TRY(protocol::QuerySubscriptionResponse::from_json(response.body))
-      .subscription_data;
 }
 
 std::expected<GroupMap, Failure> collect_groups(Context& context,

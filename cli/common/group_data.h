@@ -64,13 +64,6 @@ std::int64_t total_lag(const protocol::ConsumeStats& stats);
 std::int64_t total_offset_difference(const protocol::ConsumeStats& stats);
 bool is_lag_estimated(const protocol::ConsumeStats& stats);
 
-// Returns the filter with which the group's consumers read the topic, or last read it. Returns
-// nullopt if the broker at `address` knows of no such consumer.
-Result<std::optional<protocol::SubscriptionData>> subscription_of(Context& context,
-                                                                  const std::string& address,
-                                                                  std::string_view group,
-                                                                  std::string_view topic);
-
 // Converts the attributes to the form of a request, which lists them as changes.
 protocol::SubscriptionGroupConfig as_request(protocol::SubscriptionGroupConfig config);
 

@@ -20,6 +20,7 @@
 #include "protocol/kv_table.h"
 #include "protocol/message_queue.h"
 #include "protocol/quota.h"
+#include "protocol/subscription_data.h"
 #include "protocol/subscription_group_config.h"
 #include "protocol/summaries.h"
 #include "protocol/tier_status.h"
@@ -101,6 +102,10 @@ class Broker {
   Result<protocol::MessageRequestModeTable> request_modes();
   // Fails with kNotFound if no member is online.
   Result<protocol::ConsumerConnection> consumers(std::string_view group);
+  // The filter with which the group reads the topic. Gantry also knows it for a stopped group, and
+  // for a group that has dropped the topic with a backlog.
+  Result<std::optional<protocol::SubscriptionData>> subscription(std::string_view group,
+                                                                 std::string_view topic);
   // Returns a member's report on itself. The broker asks it, so a slow member delays this call.
   Result<protocol::ConsumerRunningInfo> running_info(std::string_view group,
                                                      std::string_view client_id);

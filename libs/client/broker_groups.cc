@@ -5,6 +5,7 @@
 #include "client/broker_calls.h"
 #include "client/connections.h"
 #include "protocol/consumer_running_info.h"
+#include "protocol/group_bodies.h"
 #include "protocol/group_topics.h"
 #include "protocol/query_assignment.h"
 #include "protocol/reset_offset.h"
@@ -103,6 +104,15 @@ Result<protocol::MessageRequestModeTable> Broker::request_modes() {
 Result<protocol::ConsumerConnection> Broker::consumers(std::string_view group) {
   return ask_body<protocol::ConsumerConnection>(
       make_request(RequestCode::kGetConsumerConnectionList, protocol::ConsumerGroupHeader{group}));
+}
+
+Result<std::optional<protocol::SubscriptionData>> Broker::subscription(std::string_view group,
+                                                                       std::string_view topic) {
+  return ask_body<protocol::QuerySubscriptionResponse>(
+             make_request(RequestCode::kQuerySubscriptionByConsumer,
+                          protocol::GroupTopicHeader{.group = group, .topic = topic})
+                 .with("alsoOffline", "true"))
+      .transform([](const auto& response) { return response.subscription_data; });
 }
 
 Result<protocol::ConsumerRunningInfo> Broker::running_info(std::string_view group,

@@ -26,13 +26,15 @@ Result<Online> online_members(Broker leader, const std::string& group) {
   return std::unexpected(std::move(members).error());
 }
 
-// An online group reports its subscriptions. Broadcast consumers keep their own offsets.
-Result<bool> waits_for_topic(const Broker& leader, const std::string& group,
-                             const std::string& topic) {
+// Broadcast consumers keep their own offsets. An online group also waits for a topic that it has
+// dropped, while the broker keeps that subscription for its backlog.
+Result<bool> waits_for_topic(Broker leader, const std::string& group, const std::string& topic) {
   const auto members = GANTRY_TRY(online_members(leader, group));
-  return !members || (members->message_model != protocol::MessageModel::kBroadcasting &&
-                      (members->subscription_table.contains(topic) ||
-                       protocol::popped_topic(group, topic) != topic));
+  if (!members) return true;
+  if (members->message_model == protocol::MessageModel::kBroadcasting) return false;
+  if (members->subscription_table.contains(topic) || protocol::popped_topic(group, topic) != topic)
+    return true;
+  return GANTRY_TRY(leader.subscription(group, topic)).has_value();
 }
 
 void add_lag(Reasons& left, const std::string& group, std::int64_t messages,

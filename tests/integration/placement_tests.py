@@ -5,6 +5,7 @@ import json
 import re
 import time
 
+import request_codes as codes
 from harness.placement import Sets
 from harness.runner import test
 from harness.tenants import ADMIN, USERS, Session, login, rules
@@ -13,6 +14,7 @@ from harness.transactions import COMMIT, NO_CHECKS, Producer
 from harness.wait import until
 from page import example, missing_lines
 from wire import remoting
+from wire.framework import heartbeat_body
 
 READ, READ_WRITE = 4, 6
 
@@ -96,6 +98,29 @@ def leaving(context):
     a.send("orders", "with a delay level", DELAY="1")
     until("the broker to make it readable", lambda: sets.route("orders") == {"a": READ, "b": READ_WRITE})
     assert "billing has not consumed 1" in sets.tool("topic", "describe", "orders").stdout
+
+
+@test("placement.a-leaving-set-waits-for-the-backlog-of-a-dropped-topic")
+def dropped(context):
+    sets, a = orders_on_a(context, *USERS, "authorizationEnabled=true", user=ADMIN)
+    a.create_user("shop", rules("Allow", "Sub", "Topic:orders", "Topic:other", "Group:billing"))
+    a.create_topic("other")
+
+    def deploy(topic):
+        consumer = Session(sets.leaders()["a"], login("shop"))
+        consumer.must(codes.HEART_BEAT, heartbeat_body("consumer", "billing", [topic]))
+        return consumer
+
+    deploy("orders").must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
+    a.send("orders", "unread")
+    a.must(codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {"groupName": "witness"})
+    commit(a, "witness", 2)
+    online = deploy("other")
+    until("a to leave", lambda: sets.place("orders", "b", wait=3, status=1)["a"][0] == "leaving")
+    assert "the group billing has not consumed 1 messages" in sets.place("orders", "b", wait=3, status=1)["a"][1]
+    sets.tool("group", "reset-offset", "billing", "--topic", "orders", "--to", "latest", "--yes")
+    assert sets.place("orders", "b") == {"a": ("retired", ""), "b": ("open", "")}
+    online.must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
 
 
 @test("placement.a-retired-set-stays-closed-and-can-join-again")

@@ -137,8 +137,9 @@ void on_subscription_of_group(RemotingContext& context, Exchange& exchange,
   protocol::QuerySubscriptionResponse body;
   body.group = header.group;
   body.topic = header.topic;
-  if (const ConsumerGroup* group = context.messaging.clients.consumers(body.group)) {
-    if (const auto* data = group->subscription(body.topic)) body.subscription_data = *data;
+  const ConsumerGroup* const group = context.messaging.clients.consumers(body.group);
+  if (const auto* online = group != nullptr ? group->subscription(body.topic) : nullptr) {
+    body.subscription_data = *online;
   } else if (exchange.request().ext.get("alsoOffline") == "true") {  // from Gantry's tools
     const auto* const stored = context.storage.state().subscriptions().find(body.group);
     if (const auto* data = stored != nullptr ? stored->find(body.topic) : nullptr)

@@ -41,7 +41,8 @@ bool has_unconsumed_messages(const MessagingContext& context, LagService& lag,
   if (topic.has_lites() && has_lag_in_lites(context, lag, topic.topic_name)) return true;
   bool is_consumed = topic.has_lites();
   for (const std::string& group : context.storage.offsets().groups_of(topic.topic_name)) {
-    if (lag.reading_of(group) != GroupReading::kOffsets || lag.has_left(group, topic.topic_name))
+    if (lag.reading_of(group) != GroupReading::kOffsets ||
+        lag.has_given_up(group, topic.topic_name))
       continue;
     if (std::ranges::any_of(lag.unfiltered_lag(group, topic.topic_name), &QueueLag::messages))
       return true;
