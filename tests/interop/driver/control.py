@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lets a running test ask the driver to stop, start or restart the broker: one line in, one out."""
 
+import contextlib
 import signal
 import socketserver
 import threading
@@ -12,11 +13,12 @@ SIGNALS = {"term": signal.SIGTERM, "kill": signal.SIGKILL}
 
 class Control:
     """A line server on 127.0.0.1. Commands: restart term|kill, stop term|kill, start,
-    kill-leader, zone [NAME]."""
+    kill-leader, leadership still|moving, zone [NAME]."""
 
     def __init__(self, target):
         self.target = target
         self.lock = threading.Lock()
+        self.stillness = contextlib.ExitStack()
         control = self
 
         class Handler(socketserver.StreamRequestHandler):
@@ -40,6 +42,10 @@ class Control:
                     self.target.start_broker()
                 elif words[:1] == ["zone"]:
                     self.target.move_to_zone("".join(words[1:]))
+                elif words == ["leadership", "still"]:
+                    self.stillness.enter_context(self.target.moves_leadership(False))
+                elif words == ["leadership", "moving"]:
+                    self.stillness.close()
                 elif words == ["kill-leader"]:
                     self.target.kill_leader()
                 else:

@@ -497,11 +497,13 @@ class GantrySet(Gantry):
 
     @contextlib.contextmanager
     def moves_leadership(self, moves):
+        was_still = self.still.is_set()
         if not moves:
             with self.moving:
                 self.still.set()
         yield
-        self.still.clear()
+        if not was_still:
+            self.still.clear()
 
     def master(self):
         return f"127.0.0.1:{self.bases[self._await_leader()] + 4}"

@@ -21,7 +21,7 @@ final class TransactionTests {
     static void register(Registry registry) {
         registry.add("transaction.commit-and-rollback", TransactionTests::commitAndRollback);
         registry.add("transaction.checked-back", TransactionTests::checkedBack).slow().seconds(150);
-        registry.add("transaction.checked-until-known", TransactionTests::untilKnown).slow().seconds(200);
+        registry.add("transaction.checked-until-known", TransactionTests::underOneLeader).slow().exclusive().seconds(200);
     }
 
     /** Answers by the tag of the message; UNKNOW first when the tag is "Check". */
@@ -82,6 +82,16 @@ final class TransactionTests {
         Check.that(checks.get() >= 1, "checks");
     }
 
+    /** A new leader has not heard the response to a check, so it repeats the check's number. */
+    private static void underOneLeader(Case c) throws Exception {
+        c.env.control("leadership still");
+        try {
+            untilKnown(c);
+        } finally {
+            c.env.control("leadership moving");
+        }
+    }
+
     /** Not known at the first check, committed or rolled back at the second. */
     private static void untilKnown(Case c) throws Exception {
         String topic = c.topic(1);
@@ -100,11 +110,7 @@ final class TransactionTests {
             public LocalTransactionState checkLocalTransaction(MessageExt message) {
                 List<String> times = checks.computeIfAbsent(Inbox.text(message),
                     body -> new CopyOnWriteArrayList<>());
-                String number = message.getUserProperty("TRANSACTION_CHECK_TIMES");
-                // A leader that has not got the response repeats the check under its number.
-                if (!times.contains(number)) {
-                    times.add(number);
-                }
+                times.add(message.getUserProperty("TRANSACTION_CHECK_TIMES"));
                 if (times.size() < 2) {
                     return LocalTransactionState.UNKNOW;
                 }
