@@ -3,8 +3,11 @@
 // between brokers: Announce reports a client, and Configure fetches the settings of a group.
 #include <fmt/core.h>
 
+#include <map>
 #include <set>
+#include <utility>
 
+#include "broker/common/recent_table.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
 #include "logging/log.h"
@@ -43,6 +46,25 @@ wire::Settings with_topics_of(const Session& session, wire::Settings settings) {
   return settings;
 }
 
+// After subscribe() with another filter, Java's push consumer still puts the first one in its
+// requests. Only the settings, which it sends every five minutes, have the new one.
+void note_replaced_filters(Session& session, const wire::Settings& before) {
+  const wire::Settings& now = session.settings;
+  auto earlier = std::exchange(session.replaced_filters, {});
+  if (now.type() != wire::PUSH_CONSUMER || now.agent().language() != wire::JAVA) return;
+  std::map<std::string_view, std::string_view> filters;
+  for (const wire::Subscription& one : before.consuming().subscriptions())
+    filters[one.topic().name()] = one.filter().expression();
+  for (const wire::Subscription& one : now.consuming().subscriptions()) {
+    const std::string& topic = one.topic().name();
+    if (auto known = earlier.extract(topic)) {
+      session.replaced_filters.insert(std::move(known));
+    } else if (filters.contains(topic) && filters[topic] != one.filter().expression()) {
+      session.replaced_filters.emplace(topic, hashed_key(filters[topic]));
+    }
+  }
+}
+
 void answer_consumer(const Service& service, Call& call, wire::Telemetry& answer) {
   wire::Settings& settings = *answer.mutable_settings();
   const auto* const group =
@@ -61,9 +83,11 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
   if (session == nullptr) return;
   settings.clear_retries();  // the broker sets the retry policy
   use_stream(service, *call, *session);
+  const wire::Settings before = session->settings;
   if (const auto ok = service.clients.set_settings(session, with_topics_of(*session, settings));
       !ok)
     return call->refuse(ok.error());
+  note_replaced_filters(*session, before);
   service.clients.announce(session);
   set_ok(*request.mutable_status());
   if (settings.has_publishing()) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "broker/common/memory_budgets.h"
+#include "broker/common/recent_table.h"
 #include "broker/frontend/grpc/methods.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
@@ -160,7 +161,7 @@ void Clients::note_publishes(const Call& call, const wire::Resource& topic) {
   if (set_settings(session, std::move(settings))) announce(session);
 }
 
-void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& request) {
+void Clients::note_consumes(Call& call, wire::ReceiveRequest& request) {
   const auto session = call.stream == nullptr ? nullptr : find(call.caller.key());
   if (session == nullptr) return;
   const wire::Consuming& known = session->settings.consuming();
@@ -173,6 +174,16 @@ void Clients::note_consumes(const Call& call, const wire::ReceiveRequest& reques
   // If the request has a new filter, store it now, because consumer lag is computed with it. A
   // SimpleConsumer would report the change by itself only minutes later.
   if (!is_new && found->filter().expression() == request.filter().expression()) return;
+  if (const auto replaced = session->replaced_filters.find(request.queue().topic().name());
+      replaced != session->replaced_filters.end()) {
+    if (!is_new &&
+        replaced->second == hashed_key(std::string_view(request.filter().expression()))) {
+      *request.mutable_filter() = found->filter();
+      call.request = request.SerializeAsString();
+      return;
+    }
+    session->replaced_filters.erase(replaced);
+  }
   wire::Settings settings = session->settings;
   auto& subscriptions = *settings.mutable_consuming()->mutable_subscriptions();
   wire::Subscription& subscription =

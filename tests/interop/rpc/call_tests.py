@@ -66,6 +66,30 @@ def new_group_in_order(context):
             equal(not client.receive(topic, group, wait=1), in_order, "the second message waits")
 
 
+@test("call.a-push-consumer-gets-the-filter-of-its-settings")
+def filter_of_settings(context):
+    """Java's push consumer keeps its first filter in its requests."""
+    differs(context, "the proxy uses the filter of the request")
+    for address in context.grpc:
+        topic, group, client = topic_of(context, "NORMAL"), context.group(), Client(address, context.user)
+
+        def delivered(requested):
+            for tag in "ABC":
+                client.send(topic, tag.encode(), tag=tag)
+            got = client.take(topic, group, tags=requested)
+            ok(client.ack(group, *got))
+            return [one.body for one in got]
+
+        ok(client.introduce(topic, group, kind="PUSH_CONSUMER", tags="A"))
+        equal(delivered("A"), [b"A"], "at first")
+        for _ in range(2):
+            ok(client.introduce(topic, group, kind="PUSH_CONSUMER", tags="B"))
+            equal(delivered("A"), [b"B"], "after the settings have changed")
+        ok(client.introduce(topic, group, kind="PUSH_CONSUMER", tags="A"))
+        equal(delivered("A"), [b"A"], "after they have changed back")
+        equal(delivered("C"), [b"C"], "after unsubscribe() and subscribe()")
+
+
 @test("call.illegal-messages")
 def illegal(context):
     client, topic, later = connect(context), topic_of(context, "NORMAL"), topic_of(context, "DELAY")

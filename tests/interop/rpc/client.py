@@ -93,9 +93,9 @@ class Client:
         """The next one from the server."""
         return protocol().TelemetryCommand.FromString(next(self.connection.messages(self.telemetry)))
 
-    def introduce(self, topic, group=None, language="JAVA", kind="SIMPLE_CONSUMER"):
+    def introduce(self, topic, group=None, language="JAVA", kind="SIMPLE_CONSUMER", tags="*"):
         """As a producer, or as a consumer of the group. Returns the answer."""
-        subscription = {"topic": {"name": topic}, "expression": {"type": "TAG", "expression": "*"}}
+        subscription = {"topic": {"name": topic}, "expression": {"type": "TAG", "expression": tags}}
         role = ({"client_type": kind, "subscription": {"group": {"name": group}, "subscriptions": [subscription]}} if group
                 else {"client_type": "PRODUCER", "publishing": {"topics": [{"name": topic}]}})
         self.tell(settings={**role, "request_timeout": time_of(3), "user_agent": {"language": language, "version": "5.2.0"}})
