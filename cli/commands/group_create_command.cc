@@ -8,6 +8,7 @@
 #include "cli/common/group_data.h"
 #include "cli/common/json_output.h"
 #include "cli/common/text.h"
+#include "protocol/group_order.h"
 
 namespace gantry::cli {
 namespace {
@@ -26,7 +27,7 @@ struct GroupOptions {
 std::expected<Config, Failure> with_options(Config config, const GroupOptions& options) {
   config.group_name = options.group;
   if (options.retries >= 0) config.retry_max_times = options.retries;
-  if (!options.delivery.empty()) config.consume_message_orderly = options.delivery == "fifo";
+  if (!options.delivery.empty()) protocol::choose_order(config, options.delivery == "fifo");
   for (const std::string& text : options.attributes) {
     auto attribute = parse_attribute(text);
     if (!attribute) return bad_usage(attribute.error().message);
@@ -44,7 +45,8 @@ Outcome create_group(Context& context, const GroupOptions& options) {
     const auto groups = GANTRY_TRY(context.broker(node.address).groups());
     const auto found = groups.find(options.group);
     const bool exists = found != groups.end();
-    const Config before = exists ? found->second : Config();
+    Config before = exists ? found->second : Config();
+    if (!exists) protocol::choose_order(before, std::nullopt);
     auto wanted = GANTRY_TRY(with_options(before, options));
     warn_of_idle_attributes(context, node, wanted, warnings);
     if (exists && wanted == before) continue;
@@ -95,7 +97,9 @@ void add_group_create_command(Command groups, Context& context) {
           "--retries", options->retries,
           "Redeliveries before a message is dead-lettered, unless the consumer sets its own limit")
       .not_negative();
-  command.add_option("--delivery", options->delivery, "Delivery order for gRPC consumers")
+  command
+      .add_option("--delivery", options->delivery,
+                  "Delivery order for gRPC consumers; by default fifo if they read a FIFO topic")
       .one_of({"concurrent", "fifo"});
   command.add_option("--attribute", options->attributes, "An attribute (repeatable)")
       .one_each_time()

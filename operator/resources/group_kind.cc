@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "json/fields.h"
+#include "protocol/group_order.h"
 #include "protocol/owner_groups.h"
 
 namespace gantry::ops {
@@ -14,6 +15,11 @@ namespace {
 
 using Json = nlohmann::json;
 using protocol::SubscriptionGroupConfig;
+
+std::string order_text(const SubscriptionGroupConfig& group) {
+  return protocol::order_follows_topics(group) ? "unset"
+                                               : fmt::to_string(group.consume_message_orderly);
+}
 
 }  // namespace
 
@@ -25,7 +31,7 @@ SubscriptionGroupConfig wanted_group(const SubscriptionGroupConfig* known, const
   group.consume_enable = flag_at(spec, "/enabled").value_or(fresh.consume_enable);
   group.consume_broadcast_enable =
       flag_at(spec, "/broadcast").value_or(fresh.consume_broadcast_enable);
-  group.consume_message_orderly = flag_at(spec, "/order").value_or(fresh.consume_message_orderly);
+  protocol::choose_order(group, flag_at(spec, "/order"));
   const auto number = [&](const char* pointer, std::int32_t otherwise) {
     return static_cast<std::int32_t>(number_at(spec, pointer).value_or(otherwise));
   };
@@ -45,7 +51,7 @@ Finding compare_group(const SubscriptionGroupConfig* known, const SubscriptionGr
   };
   compare("enabled", known->consume_enable, wanted.consume_enable);
   compare("broadcast", known->consume_broadcast_enable, wanted.consume_broadcast_enable);
-  compare("order", known->consume_message_orderly, wanted.consume_message_orderly);
+  compare("order", order_text(*known), order_text(wanted));
   compare("maxRetries", known->retry_max_times, wanted.retry_max_times);
   compare("retryQueues", known->retry_queue_nums, wanted.retry_queue_nums);
   for (const auto& [key, value] : wanted.attributes) {

@@ -1,8 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where consumer groups begin that have no offset yet."""
-from grpc_tests import GROUP, TOPIC, one_broker
+"""Where new consumer groups begin, and in which order they consume."""
+import functools
+import json
+
+from grpc_tests import GROUP, TOPIC, one_broker, start
 from harness.broker import send_ext
+from harness.group import Group
+from harness.namesrv import NameServer
 from harness.runner import test
+from harness.tool import gantry
+from harness.wait import until
 from rpc.client import Client, ok
 from wire.framework import heartbeat_body
 
@@ -84,3 +91,24 @@ def first_settings(context):
     for body in after:
         producer.send(TOPIC, body)
     assert [one.body for one in consumer.receive(TOPIC, GROUP)] == after
+
+
+@test("new-group.consumes-a-fifo-topic-in-order-unless-told-otherwise")
+def order(context):
+    names = NameServer(context)
+    members = Group(context, f"namesrvAddr={names.address}", "flushDiskType=SYNC_FLUSH")
+    start(*members.members)
+    until("the leader to register", lambda: names.master("BenchmarkTest"))
+    run = functools.partial(gantry, names.address)
+    follower = members.followers(members.leader())[0]
+    cases = (("FIFO", (), True), ("FIFO", ("--delivery", "concurrent"), False), ("NORMAL", (), False))
+    for number, (kind, options, in_order) in enumerate(cases):
+        topic, group, client = f"topic{number}", f"group{number}", Client(follower.grpc)
+        run("topic", "create", topic, "--type", kind, "--queues", 1)
+        run("group", "create", group, *options)
+        assert ok(client.introduce(topic, group)).settings.subscription.fifo == in_order, (kind, options)
+        for body in (b"first", b"second"):
+            client.send(topic, body, **({"message_group": "key"} if kind == "FIFO" else {}))
+        client.take(topic, group, count=1)
+        assert bool(client.receive(topic, group, wait=0 if in_order else 5)) != in_order, (kind, options)
+        assert json.loads(run("group", "create", group, *options, "--json").stdout)["changedBrokers"] == []

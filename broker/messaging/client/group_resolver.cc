@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "logging/log.h"
+#include "protocol/group_order.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 
@@ -21,6 +22,15 @@ protocol::SubscriptionGroupConfig default_group(std::string_view name) {
   protocol::SubscriptionGroupConfig config;
   config.group_name = std::string(name);
   return config;
+}
+
+void make_ordered(state::Proposals& proposals, protocol::SubscriptionGroupConfig group) {
+  const std::string name = group.group_name;
+  kLog.info("group {} consumes in order from now on, because it subscribes to a FIFO topic", name);
+  group.consume_message_orderly = true;
+  proposals.put_groups({std::move(group)}, [name](Result<void> done) {
+    if (!done) kLog.warn("ordering group {} failed: {}", name, done.error().message);
+  });
 }
 
 }  // namespace
@@ -62,9 +72,16 @@ const protocol::SubscriptionGroupConfig* GroupResolver::find_or_create(std::stri
                                                                        std::string_view user,
                                                                        Delivery delivery) {
   state::Proposals& proposals = context_.storage.proposals();
-  if (const auto* found = proposals.find_group(group)) return found;
-  // Only the leader creates groups. A follower uses the defaults until the group is replicated.
+  // Only the leader changes groups. A follower uses the defaults until the group is replicated.
   if (!context_.storage.leading()) return preview(group, user);
+  if (const auto* found = proposals.find_group(group)) {
+    if (delivery == Delivery::kConcurrent || found->consume_message_orderly ||
+        !protocol::order_follows_topics(*found)) {
+      return found;
+    }
+    make_ordered(proposals, *found);
+    return proposals.find_group(group);
+  }
   const std::string name(group);
   if (!is_created_on_use(context_, group) || !create({&name, 1}, user, delivery)) return nullptr;
   return proposals.find_group(group);

@@ -15,7 +15,7 @@
 
 namespace gantry::broker {
 
-// The consumeMessageOrderly of a group that is created on first use.
+// The order that a consumer needs. It applies to a group whose order nobody has chosen.
 enum class Delivery : std::uint8_t { kConcurrent, kInOrder };
 
 class GroupResolver {

@@ -73,8 +73,7 @@ spec:
                   description: Whether consumers may use BROADCASTING mode.
                 order:
                   type: boolean
-                  default: false
-                  description: Tells RocketMQ 5 clients to consume in order.
+                  description: Whether gRPC consumers get messages in order. If unset, they do once they subscribe to a FIFO topic.
                 maxRetries:
                   type: integer
                   minimum: 0

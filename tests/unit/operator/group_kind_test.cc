@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "protocol/group_order.h"
+
 namespace gantry::ops {
 namespace {
 
@@ -15,6 +17,7 @@ TEST(GroupKind, ChangesWhatTheSpecNamesAndNothingElse) {
   known.group_name = "G";
   known.consume_timeout_minute = 99;
   known.retry_max_times = 3;
+  protocol::choose_order(known, std::nullopt);
   const auto wanted = wanted_group(&known, "G", {{"maxRetries", 5}, {"broadcast", false}});
   EXPECT_EQ(wanted.consume_timeout_minute, 99);
   const Finding finding = compare_group(&known, wanted);
@@ -27,8 +30,20 @@ TEST(GroupKind, ChangesWhatTheSpecNamesAndNothingElse) {
   EXPECT_EQ(compare_group(nullptr, wanted).is, Is::kMissing);
 }
 
+TEST(GroupKind, LeavesTheOrderToTheBrokerUnlessTheSpecHasOne) {
+  protocol::SubscriptionGroupConfig known = wanted_group(nullptr, "G", nlohmann::json::object());
+  EXPECT_TRUE(protocol::order_follows_topics(known));
+  EXPECT_FALSE(known.consume_message_orderly);
+  known.consume_message_orderly = true;  // a consumer has subscribed to a FIFO topic
+  EXPECT_EQ(wanted_group(&known, "G", nlohmann::json::object()), known);
+
+  const auto concurrent = wanted_group(&known, "G", {{"order", false}});
+  EXPECT_FALSE(concurrent.consume_message_orderly || protocol::order_follows_topics(concurrent));
+  EXPECT_EQ(compare_group(&known, concurrent).text, "order unset instead of false");
+}
+
 TEST(GroupKind, SetsTheAttributesThatTheSpecNamesAndKeepsOthers) {
-  protocol::SubscriptionGroupConfig known;
+  protocol::SubscriptionGroupConfig known = wanted_group(nullptr, "G", nlohmann::json::object());
   known.attributes = {{"priority.factor", "5"}, {"lite.sub.model", "Shared"}};
   const auto wanted = wanted_group(
       &known, "G",
