@@ -58,7 +58,7 @@ def new_group_in_order(context):
     differs(context, "the proxy creates every group with concurrent delivery")
     for kind, in_order in (("FIFO", True), ("NORMAL", False)):
         for address in context.grpc:
-            topic, group, client = topic_of(context, kind), unique("group"), Client(address, context.user)
+            topic, group, client = topic_of(context, kind), unique("wiregroup"), Client(address, context.user)
             equal(ok(client.introduce(topic, group)).settings.subscription.fifo, in_order, f"the settings for a {kind} topic")
             for body in (b"first", b"second"):
                 client.send(topic, body, **({"message_group": "key"} if in_order else {}))
