@@ -17,8 +17,8 @@ using Json = nlohmann::json;
 using protocol::SubscriptionGroupConfig;
 
 std::string order_text(const SubscriptionGroupConfig& group) {
-  return protocol::order_follows_topics(group) ? "unset"
-                                               : fmt::to_string(group.consume_message_orderly);
+  if (protocol::order_follows_topics(group)) return "unset";
+  return group.consume_message_orderly ? "true" : "false";
 }
 
 }  // namespace
