@@ -330,7 +330,8 @@ def apache_store(context):
             ours.kill()
             ours.start()  # the import must not bring the first one back
         with Producer(ours.address) as producer:
-            assert producer.end(first, COMMIT).code == 1
+            assert ours.metric("rocketmq_half_messages") == 2
+            assert producer.end(first, COMMIT).code == 0, "a repeated commit succeeds"
             mine = producer.half("Move", 1, "b0")
             ended = producer.half("Move", 1, "b1")
             assert producer.end(ended, COMMIT).code == 0
