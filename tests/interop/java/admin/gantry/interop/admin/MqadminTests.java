@@ -210,12 +210,16 @@ final class MqadminTests {
         Map<String, String> before =
             Mqadmin.pairs(tool.run("getBrokerConfig", "-b", c.env.broker()));
         Check.equal(before.get("brokerName"), "broker-a", "brokerName");
-        Check.equal(before.get("fileReservedTime"), "72", "fileReservedTime");
+        // Without the key, Gantry keeps unread messages, which no number of hours describes.
+        String unset = c.env.apache() ? "72" : "";
+        Check.equal(before.get("fileReservedTime"), unset, "fileReservedTime");
         tool.expect(List.of("update broker config success, " + c.env.broker()),
             "updateBrokerConfig", "-b", c.env.broker(), "-k", "fileReservedTime", "-v", "73");
         Check.equal(Mqadmin.pairs(tool.run("getBrokerConfig", "-b", c.env.broker()))
             .get("fileReservedTime"), "73", "changed value");
-        tool.run("updateBrokerConfig", "-b", c.env.broker(), "-k", "fileReservedTime", "-v", "72");
+        tool.run("updateBrokerConfig", "-b", c.env.broker(), "-k", "fileReservedTime", "-v", unset);
+        Check.equal(Mqadmin.pairs(tool.run("getBrokerConfig", "-b", c.env.broker()))
+            .get("fileReservedTime"), unset, "restored value");
     }
 
     private static int perm(Case c, String topic) throws Exception {
