@@ -11,7 +11,7 @@ arrived = threading.Event()
 
 
 def consume(message: RecvMessage) -> ConsumeStatus:
-    print("received:", message.body.decode(), flush=True)
+    print(f"received: {message.body.decode()}\n", end="", flush=True)  # one write: several threads call this
     if message.body == TEXT:
         arrived.set()
     return ConsumeStatus.CONSUME_SUCCESS
