@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/group_bodies.h"
 #include "tests/unit/operator/fake_leader.h"
 
 namespace gantry::ops {
@@ -104,6 +105,14 @@ TEST_F(MessagesLeftTest, LeavesOutGroupsThatDoNotWaitForTheTopic) {
     leader.has_consumed(group, "orders", 3);
     leader.online[group].subscription_table["returns"];
   }
+  const auto keep_subscription = [&](std::optional<protocol::SubscriptionData> kept) {
+    const protocol::QuerySubscriptionResponse response{"group", "orders", std::move(kept)};
+    leader.on(protocol::RequestCode::kQuerySubscriptionByConsumer,
+              gantry::test::with_body(response.to_json()));
+  };
+  keep_subscription(protocol::build_subscription("orders", "*", "TAG").value());
+  EXPECT_THAT(left(), ::testing::SizeIs(2)) << "both have dropped the topic with a backlog";
+  keep_subscription(std::nullopt);
   EXPECT_THAT(left(), IsEmpty());
   leader.online["everybody"].subscription_table["orders"];
   EXPECT_THAT(left(), ElementsAre("the group everybody has not consumed 7 messages of orders"));
