@@ -18,7 +18,7 @@ arrived = False
 while not arrived:
     # A message is delivered again unless it is acknowledged within 30 seconds.
     for message in consumer.receive(16, 30) or []:
-        print(f"received: {message.body.decode()}\n", end="")  # one write: several threads call this
+        print("received:", message.body.decode())
         consumer.ack(message)
         arrived |= message.body == TEXT
 consumer.shutdown()
