@@ -95,11 +95,12 @@ void SiteReadiness::describe(const SitePicture& now, SitePeer& own) {
   if (leader != nullptr) primary_ = *leader;
   for (const auto& [id, peer] : now.peers.members) {
     if (member.is_front && peer.is_local && !peer.member.is_front)
-      raise_bucket_settings(own.settings, peer.settings);
+      raise_bucket_settings(own.settings, peer.settings, tier.is_enabled());
   }
   if (primary_) {
     protocol::SiteStatus judged = own;
-    if (!member.is_front) raise_bucket_settings(judged.settings, primary_->settings);
+    if (!member.is_front)
+      raise_bucket_settings(judged.settings, primary_->settings, tier.is_enabled());
     member.differences = compare_members(*primary_, judged, tier.is_enabled());
   }
   if (!bucket_.problem().empty()) member.differences.push_back({"tierPlace", bucket_.problem()});

@@ -162,10 +162,12 @@ SiteSettings site_settings_of(const Config& config, std::int64_t disk_bytes) {
   return settings;
 }
 
-void raise_bucket_settings(SiteSettings& settings, const SiteSettings& other) {
+void raise_bucket_settings(SiteSettings& settings, const SiteSettings& other, bool is_tiered) {
   for (const SiteSetting& setting : kSiteSettings) {
     const auto own = settings.find(setting.key);
-    if (setting.risk == kDeletesObjects && own != settings.end())
+    const bool is_of_bucket =
+        setting.risk == kDeletesObjects || (is_tiered && setting.key == site_key::kUnread);
+    if (is_of_bucket && own != settings.end())
       own->second = std::max(own->second, value_of(other, setting.key));
   }
 }

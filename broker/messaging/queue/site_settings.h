@@ -33,7 +33,7 @@ using SiteSettings = state::SiteRetention::Values;
 // A `disk_bytes` of 0 is unknown.
 SiteSettings site_settings_of(const config::BrokerConfig& config, std::int64_t disk_bytes = 0);
 // The bucket's settings count with the highest value of any member (ADR 0048).
-void raise_bucket_settings(SiteSettings& settings, const SiteSettings& other);
+void raise_bucket_settings(SiteSettings& settings, const SiteSettings& other, bool is_tiered);
 std::vector<protocol::SiteDifference> compare_settings(const SiteSettings& primary,
                                                        const SiteSettings& standby, bool is_tiered);
 
