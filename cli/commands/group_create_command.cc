@@ -41,6 +41,7 @@ Outcome create_group(Context& context, const GroupOptions& options) {
   // All brokers are compared before one of them is changed.
   std::vector<std::pair<BrokerNode, Config>> changes;
   std::vector<std::string> warnings;
+  bool becomes_ordered = false;
   for (const BrokerNode& node : masters) {
     const auto groups = GANTRY_TRY(context.broker(node.address).groups());
     const auto found = groups.find(options.group);
@@ -50,12 +51,17 @@ Outcome create_group(Context& context, const GroupOptions& options) {
     auto wanted = GANTRY_TRY(with_options(before, options));
     warn_of_idle_attributes(context, node, wanted, warnings);
     if (exists && wanted == before) continue;
-    if (exists && !options.update) {
+    // Choosing the delivery that a group already has changes nothing for its consumers.
+    Config confirmed = before;
+    protocol::choose_order(confirmed, before.consume_message_orderly);
+    if (exists && !options.update && wanted != confirmed) {
       return fail(
           ExitCode::kFailed, Cause::kBadSettings,
           fmt::format("group {} exists on broker {} with other settings", options.group, node.name),
           "Use --update to change it.");
     }
+    if (exists && wanted.consume_message_orderly && !before.consume_message_orderly)
+      becomes_ordered = true;
     // Brokers keep the attributes that a request does not name.
     for (const auto& [key, value] : before.attributes) {
       if (wanted.attributes.at(key) == value) wanted.attributes.erase(key);
@@ -75,6 +81,8 @@ Outcome create_group(Context& context, const GroupOptions& options) {
   } else {
     context.env.out << fmt::format("Group {} is set up on {} broker{}.\n", options.group,
                                    changes.size(), changes.size() == 1 ? "" : "s");
+    if (becomes_ordered)
+      context.env.out << "Restart its gRPC push consumers, which choose their order at start.\n";
   }
   return {};
 }

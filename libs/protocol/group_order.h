@@ -17,6 +17,11 @@ inline bool order_follows_topics(const SubscriptionGroupConfig& group) {
   return (group.group_sys_flag & kOrderFollowsTopics) != 0;
 }
 
+// The flags that a consumer gets with its messages.
+inline std::int32_t flags_for_clients(const SubscriptionGroupConfig& group) {
+  return group.group_sys_flag & ~kOrderFollowsTopics;
+}
+
 // Without `in_order`, the group keeps its present order, and the broker decides from now on.
 inline void choose_order(SubscriptionGroupConfig& group, std::optional<bool> in_order) {
   group.consume_message_orderly = in_order.value_or(group.consume_message_orderly);

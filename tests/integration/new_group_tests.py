@@ -112,3 +112,33 @@ def order(context):
         client.take(topic, group, count=1)
         assert bool(client.receive(topic, group, wait=0 if in_order else 5)) != in_order, (kind, options)
         assert json.loads(run("group", "create", group, *options, "--json").stdout)["changedBrokers"] == []
+
+
+@test("new-group.keeps-order-when-a-running-consumer-adds-a-fifo-topic")
+def order_later(context):
+    names = NameServer(context)
+    members = Group(context, f"namesrvAddr={names.address}", "flushDiskType=SYNC_FLUSH")
+    start(*members.members)
+    until("the leader to register", lambda: names.master("BenchmarkTest"))
+    run = functools.partial(gantry, names.address)
+    port = members.followers(members.leader())[0].grpc
+    run("topic", "create", "plain", "--type", "NORMAL", "--queues", 1)
+    run("topic", "create", "ordered", "--type", "FIFO", "--queues", 1)
+    running, producer = Client(port), Client(port)
+    assert not ok(running.introduce("plain", "both", kind="PUSH_CONSUMER")).settings.subscription.fifo
+    for body in (b"a", b"b"):
+        producer.send("plain", body)
+    assert len(running.take("plain", "both", 2)) == 2
+    assert "already exists" in run("group", "create", "both").stdout
+
+    bodies = [b"first", b"second", b"third"]
+    for body in bodies:
+        producer.send("ordered", body, message_group="key")
+    (first,) = running.take("ordered", "both")  # it would process a batch concurrently
+    assert first.body == bodies[0]
+    assert not running.receive("ordered", "both", wait=0)
+    running.ack("both", first)
+    restarted = Client(port)
+    assert ok(restarted.introduce("ordered", "both", kind="PUSH_CONSUMER")).settings.subscription.fifo
+    assert [one.body for one in restarted.take("ordered", "both")] == bodies[1:]
+    run("group", "create", "both", "--delivery", "fifo")  # confirms it, so it needs no --update

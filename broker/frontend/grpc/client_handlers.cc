@@ -10,6 +10,7 @@
 #include "broker/common/recent_table.h"
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
+#include "grpc_server/grpc_frames.h"
 #include "logging/log.h"
 
 namespace gantry::broker::grpc {
@@ -73,6 +74,13 @@ void answer_consumer(const Service& service, Call& call, wire::Telemetry& answer
   call.answer(answer);
 }
 
+void note_delivery(Session& session, std::string_view frames) {
+  wire::Telemetry answer;
+  if (parse(grpc_server::take_frame(frames).value_or(""), answer) &&
+      answer.settings().type() == wire::PUSH_CONSUMER && !answer.settings().consuming().in_order())
+    session.is_concurrent = true;
+}
+
 void take_settings(Service& service, const CallPtr& call, wire::Telemetry& request) {
   wire::Settings& settings = *request.mutable_settings();
   if (settings.role_case() == wire::Settings::ROLE_NOT_SET) {
@@ -99,7 +107,11 @@ void take_settings(Service& service, const CallPtr& call, wire::Telemetry& reque
   const CallPtr asked = service.make_own_call("Configure", {}, call->caller, request);
   asked->on_answer = service.guard(
       [&service, call, request](Call&, wire::Code status, std::string frames) mutable {
-        if (status == wire::OK) return call->answer(status, std::move(frames));
+        if (status == wire::OK) {
+          if (const auto asker = service.clients.find(call->caller.key()))
+            note_delivery(*asker, frames);
+          return call->answer(status, std::move(frames));
+        }
         static RateLimit limit(10000);
         kLog.warn(limit,
                   "querying the leader about a group failed, so its consumer gets this broker's "

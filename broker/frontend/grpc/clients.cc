@@ -12,6 +12,7 @@
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
 #include "broker/messaging/client/client_manager.h"
+#include "protocol/group_order.h"
 #include "runtime/process_limits.h"
 
 namespace gantry::broker::grpc {
@@ -23,6 +24,15 @@ constexpr std::size_t kSessionBytes = 2048, kTopicBytes = 512, kTagBytes = 256;
 constexpr std::chrono::seconds kSweepPeriod{10};
 constexpr std::chrono::milliseconds kAnnouncePause{10};
 constexpr std::size_t kLookupsMax = 4096;
+
+// Also true if this request is about to make the group ordered.
+bool needs_order(const state::Proposals& tables, const wire::ReceiveRequest& request) {
+  const auto* const group = tables.find_group(request.group().name());
+  if (group == nullptr) return false;
+  const auto* const topic = tables.find_topic(request.queue().topic().name());
+  return group->consume_message_orderly || (protocol::order_follows_topics(*group) &&
+                                            topic != nullptr && topic->message_type() == "FIFO");
+}
 constexpr std::size_t kAnnouncedAtOnce = 100;
 constexpr std::size_t kLeftMax = 4096;
 // A client that has been silent for this long counts as gone. Most clients send a heartbeat every
@@ -169,6 +179,10 @@ void Clients::note_consumes(Call& call, wire::ReceiveRequest& request) {
     return one.topic().name() == request.queue().topic().name();
   };
   if (known.group().name() != request.group().name()) return;
+  if (session->is_concurrent && needs_order(service_.context.storage.proposals(), request)) {
+    request.set_batch_size(1);
+    call.request = request.SerializeAsString();
+  }
   const auto found = std::ranges::find_if(known.subscriptions(), is_it);
   const bool is_new = found == known.subscriptions().end();
   // If the request has a new filter, store it now, because consumer lag is computed with it. A

@@ -35,7 +35,8 @@ class Clients {
   // These two add the call's topic to the client's settings, because clients also use topics that
   // they did not list in the settings they sent.
   void note_publishes(const Call& call, const wire::Resource& topic);
-  // Also corrects the request if it has one of Session::replaced_filters.
+  // Also corrects the request if it has one of Session::replaced_filters, or if a batch would
+  // reorder messages.
   void note_consumes(Call& call, wire::ReceiveRequest& request);
   // The client is connected to another broker. Sends future requests for the client over `id`, the
   // connection from that broker.

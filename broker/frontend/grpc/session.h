@@ -30,6 +30,8 @@ class Session final : public ClientSession {
   wire::Settings settings;
   // By topic, the hash of a filter that the settings have replaced but that requests still have.
   std::map<std::string, std::uint64_t, std::less<>> replaced_filters;
+  // A push consumer that was once told that its group is concurrent processes every batch so.
+  bool is_concurrent = false;
   std::shared_ptr<grpc_server::CallStream> stream;
   // If another broker has the client's stream, this connection leads to that broker.
   net::ConnectionId via = 0;

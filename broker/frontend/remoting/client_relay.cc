@@ -13,6 +13,7 @@
 #include "broker/messaging/client/client_manager.h"
 #include "broker/messaging/queue/named_queue.h"
 #include "broker/messaging/queue/stored_record.h"
+#include "protocol/group_order.h"
 #include "protocol/message_id.h"
 #include "protocol/reset_offset.h"
 #include "remoting/size_limits.h"
@@ -81,7 +82,7 @@ void on_consume_directly(RemotingContext& context, Exchange& exchange,
   const auto topic = resolve_queue(context, header.topic);
   const auto* group = context.storage.proposals().find_group(header.group);
   if (topic) forward.with("topicSysFlag", topic->config.topic_sys_flag);
-  if (group != nullptr) forward.with("groupSysFlag", group->group_sys_flag);
+  if (group != nullptr) forward.with("groupSysFlag", protocol::flags_for_clients(*group));
   const auto id = protocol::decode_message_id(header.message_id);
   if (!id)
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest, id.error().message);

@@ -21,6 +21,7 @@ bool is_created_on_use(const MessagingContext& context, std::string_view group) 
 protocol::SubscriptionGroupConfig default_group(std::string_view name) {
   protocol::SubscriptionGroupConfig config;
   config.group_name = std::string(name);
+  protocol::choose_order(config, std::nullopt);
   return config;
 }
 

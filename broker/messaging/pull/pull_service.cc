@@ -8,6 +8,7 @@
 #include "broker/common/stats.h"
 #include "broker/messaging/lag/topic_counters.h"
 #include "broker/messaging/queue/queue_bounds.h"
+#include "protocol/group_order.h"
 #include "protocol/group_topics.h"
 #include "protocol/queue_names.h"
 #include "tier/offloaded_messages.h"
@@ -202,7 +203,7 @@ void PullService::resolve(PullPlace& pull) {
   const auto* const group = context_.storage.proposals().find_group(request.group);
   pull.resolved = {.version = version,
                    .queue = reader_.resolve(request.topic, request.queue_id),
-                   .group_sys_flag = group != nullptr ? group->group_sys_flag : 0,
+                   .group_sys_flag = group != nullptr ? protocol::flags_for_clients(*group) : 0,
                    .topic_sys_flag = topic != nullptr ? topic->topic_sys_flag : 0};
 }
 
