@@ -12,7 +12,7 @@ namespace gantry::broker {
 namespace {
 
 constexpr Logger kLog("tier");
-constexpr std::int64_t kPruneOnlySeconds = 600;
+constexpr std::int64_t kPruneOnlySeconds = 600, kPruneRetrySeconds = 10;
 // The most log files that are open at once for writing a recovery point. The number is small,
 // because deleting a file does not free its disk space while the file is open.
 constexpr std::size_t kFilesPerPoint = 3;
@@ -120,8 +120,10 @@ RecoverySchedule::Writer::Source RecoverySchedule::source_of(
 
 void RecoverySchedule::step() {
   const std::int64_t interval = interval_s(), now_us = context_.clock.steady_us();
+  // Until pruning has succeeded, no expired segment may be deleted.
+  const std::int64_t prune_s = error_.empty() ? kPruneOnlySeconds : kPruneRetrySeconds;
   if (is_busy_ ||
-      (last_us_ && now_us - *last_us_ < 1'000'000 * (interval > 0 ? interval : kPruneOnlySeconds)))
+      (last_us_ && now_us - *last_us_ < 1'000'000 * (interval > 0 ? interval : prune_s)))
     return;
   if (!writer_)
     writer_ = std::make_shared<Writer>(open_(), context_.storage.log().file_bytes(), term_end_);
