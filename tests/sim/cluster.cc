@@ -191,7 +191,7 @@ std::string Cluster::topic_of_next_message(storage::Storage& storage) {
 // come back, and so none is deleted.
 void Cluster::change_topics(storage::Storage& storage) {
   const auto ignore = [](const Result<void>&) {};
-  const std::int32_t level = options.lites    ? state::kQueueEndsLevel
+  const std::int32_t level = options.lites    ? state::kSafeDefaultsLevel
                              : options.pops   ? state::kPopLevel
                              : options.timers ? state::kTimersLevel
                                               : state::kTopicBeginsLevel;

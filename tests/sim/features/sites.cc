@@ -206,8 +206,7 @@ void switch_sites(Cluster& cluster, Dice& dice) {
       return check_not_ready(cluster, wanted,
                              has(kTiering) ? "tieredStoreFileReservedTime" : "fileReservedTime");
     }
-    if (has(kFullDisks) && !has(kTiering))
-      return check_not_ready(cluster, wanted, "cleanFileForciblyEnable");
+    if (!has(kTiering)) return check_not_ready(cluster, wanted, "cleanFileForciblyEnable");
   }
   const auto& asked = dice.one_in(2) ? cluster.members : cluster.standbys;
   change_until(asked, wanted, [](const std::string& error) { return error.empty(); });
