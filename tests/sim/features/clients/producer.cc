@@ -165,11 +165,15 @@ class Producer {
 
   void decide(Message& message, const SendResult& result) {
     sleep_ms(dice_.pick({0, 10, 500, 2500}));
+    // Outlasts all checks, so the broker discards the transaction. Only the application's own
+    // one-way request can end it then, which a fault could lose.
+    const bool is_late = has_habits_ && number_ != 0 && is_calm() && habits_.one_in(4);
+    if (is_late) sleep_ms(kMinute);
     const bool commits = decisions[message.id] = result.is_acknowledged && !dice_.one_in(3);
     if (!message.deliveries.empty())
       message.violates("exactly the right ones", "arrived before its commit");
     commits ? message.note("is committed") : message.forbid("it is rolled back");
-    if (result.is_acknowledged && !dice_.one_in(3)) result.end_transaction(commits);
+    if (result.is_acknowledged && (is_late || !dice_.one_in(3))) result.end_transaction(commits);
   }
 
   void recall(Message& message, const SendResult& result) {

@@ -76,12 +76,12 @@ std::optional<protocol::MessageQueue> choose_queue(RemotingSession& session, con
   return queues[static_cast<std::size_t>(first.id) % queues.size()];
 }
 
-Command end_command(const std::string& group, const std::string& id, bool commits) {
+Command end_command(const std::string& group, const std::string& id, std::optional<bool> commits) {
   return request(RequestCode::kEndTransaction)
       .with("producerGroup", group)
       .with("msgId", id)
       .with("transactionId", id)
-      .with("commitOrRollback", commits ? 8 : 12);
+      .with("commitOrRollback", !commits ? 0 : *commits ? 8 : 12);
 }
 
 wire::SendRequest send_call(const Send& send) {
@@ -115,9 +115,8 @@ SendProtocol remoting_sends(const Workload& workload, const std::string& client_
   session->keep_alive(workload, {{}, {client_id}, {}});
   session->on_check = [session, checker](const Command& check) {
     const auto commits = checker(records_in(check).at(0).body);
-    if (!commits) return;
     session->send_oneway(field(check, "bname"),
-                         end_command(session->id, field(check, "msgId"), *commits)
+                         end_command(session->id, field(check, "msgId"), commits)
                              .with("topic", field(check, "topic"))
                              .with("fromTransactionCheck", "true")
                              .with("tranStateTableOffset", field(check, "tranStateTableOffset"))
