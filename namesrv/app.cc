@@ -99,9 +99,6 @@ net::RemotingServerOptions server_options(const config::NamesrvConfig& config,
 
 // Keys that are understood but cannot do anything here.
 void warn_of_ineffective(const config::NamesrvConfig& config) {
-  if (config.shards > 1) {
-    kLog.warn("ignoring the key shards: a NameServer runs on one shard shards={}", config.shards);
-  }
   if (config.cluster_test) {
     kLog.warn("clusterTest is ignored: routes of another environment are not looked up");
   }

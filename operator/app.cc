@@ -168,7 +168,7 @@ void OperatorApp::Impl::count_lags(metrics::Sink& sink) const {
     if (!entry.problem.empty()) continue;
     sink.sample(kGroupLag, {{"resource", group}}, static_cast<double>(entry.figures.lag));
     const metrics::Labels labels{{"resource", group}, {"consumer_group", entry.group}};
-    if (entry.figures.arrivals) sink.sample(kGroupArrivals, labels, *entry.figures.arrivals);
+    sink.sample(kGroupArrivals, labels, entry.figures.arrivals);
     sink.sample(kGroupWanted, labels, static_cast<double>(entry.wanted.replicas));
     sink.sample(kGroupConsumers, labels, static_cast<double>(entry.figures.consumers));
   }
@@ -191,7 +191,7 @@ http::Response OperatorApp::Impl::lag(const std::string& group) const {
                       {"consumers", figures.consumers},
                       {"wantedReplicas", entry->wanted.replicas},
                       {"limitedBy", to_string(entry->wanted.limited_by)}};
-  if (figures.arrivals) body["arrivalsPerSecond"] = *figures.arrivals;
+  body["arrivalsPerSecond"] = figures.arrivals;
   return {.body = body.dump() + "\n"};
 }
 

@@ -242,7 +242,7 @@ bool Reconciler::reconcile_topics(Managed& topics, const ClusterView& cluster,
     sets.push_back(found ? found->front() : BrokerSet{.name = name});
     sets.back().is_draining = true;
   }
-  placement_.read(std::move(sets), own_->status);
+  placement_.read(std::move(sets));
   const kube::CopyView resources = topics.resources->view();
   if (cluster.paused || cluster.dry_run || !resources.complete)
     return reconcile(topics, cluster, stop);

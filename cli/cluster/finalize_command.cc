@@ -25,24 +25,16 @@ struct Finalization {
   std::int64_t level = 0, supported_level = 0;
 };
 
-// Changes nothing. An earlier release reports no supported level, and has no such request.
+// Changes nothing.
 std::expected<Finalization, Failure> plan_finalization(Context& context, const std::string& name) {
   GANTRY_TRY(refuse_at_standby(context, name));
   auto set = GANTRY_TRY(BrokerSet::find(context, name));
-  const auto view = GANTRY_TRY(set.view());
-  const auto refuse = [&](const std::string& why) {
-    return fail(ExitCode::kFailed, Cause::kOldMember,
-                fmt::format("{} cannot be finalized: {}", name, why), "No broker set was changed.");
-  };
-  for (const SetMember& member : view.members) {
-    if (member.http_address.empty()) continue;  // the leader's check below reports it
-    const auto raft = set.ask_member(member.http_address, "/v1/raft");
-    if (raft && !number_at(parse_json(*raft), "/supportedFeatureLevel"))
-      return refuse(
-          fmt::format("member {} runs an older release: upgrade it first", member.address));
-  }
   const auto checked = set.ask("POST", "/v1/raft/finalize/check");
-  if (!checked) return refuse(checked.error().message);
+  if (!checked) {
+    return fail(ExitCode::kFailed, Cause::kOldMember,
+                fmt::format("{} cannot be finalized: {}", name, checked.error().message),
+                "No broker set was changed.");
+  }
   const nlohmann::json raft = parse_json(*checked);
   return Finalization{name, std::move(set), number_at(raft, "/featureLevel").value_or(0),
                       number_at(raft, "/supportedFeatureLevel").value_or(0)};

@@ -35,7 +35,6 @@ Result<MemberReport> report_of(Context& context, const std::string& http) {
   const BrokerSet member = BrokerSet::at(context, http);
   auto view = GANTRY_TRY(member.view_of_one());
   if (view.members.empty()) {
-    // An older release has no such path.
     const auto site =
         protocol::SiteMembers::from_json(member.ask_member(http, "/v1/site").value_or(""));
     if (site && !site->members.empty() && site->members.front().is_standby())

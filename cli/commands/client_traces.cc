@@ -106,15 +106,4 @@ std::expected<ClientSteps, Failure> client_steps(Context& context, const std::st
   return ClientSteps{steps_of(traces, id), traces.size() >= ClientSteps::kTracesMax};
 }
 
-bool has_client_traces(Context& context, const std::string& topic, const std::string& id) {
-  const auto found = query_brokers(context, {.topic = topic, .value = id, .count_max = 1});
-  return found && std::ranges::any_of(*found, [](const Message& message) {
-           const std::size_t end = message.body.find('\x01');
-           const std::string_view kind = std::string_view(message.body).substr(0, end);
-           return end != std::string::npos &&
-                  (kind == "Pub" || kind == "SubBefore" || kind == "SubAfter" ||
-                   kind == "EndTransaction" || kind == "Recall");
-         });
-}
-
 }  // namespace gantry::cli

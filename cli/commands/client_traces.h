@@ -38,7 +38,4 @@ struct ClientSteps {
 std::expected<ClientSteps, Failure> client_steps(Context& context, const std::string& trace_topic,
                                                  const std::string& id);
 
-// Whether the newest message with this key in `topic` is a trace.
-bool has_client_traces(Context& context, const std::string& topic, const std::string& id);
-
 }  // namespace gantry::cli

@@ -34,9 +34,8 @@ class UnsupportedSets {
   }
   Outcome report(Context& context, std::size_t sets, std::string_view what) const {
     for (const std::string& name : names_) {
-      const std::string text = fmt::format(
-          "broker set {} does not report {}: it runs Apache RocketMQ or an earlier Gantry", name,
-          what);
+      const std::string text =
+          fmt::format("broker set {} does not report {}: it runs Apache RocketMQ", name, what);
       if (names_.size() == sets) return fail(ExitCode::kFailed, Cause::kUnsupportedRequest, text);
       context.warn(text);
     }

@@ -191,16 +191,15 @@ Outcome resend_ranges(Context& context, const ResendOptions& options, std::span<
       continue;
     }
     const Error& error = resent.error();
-    const bool is_old = error.code == ErrorCode::kUnsupported;
+    const bool is_apache = error.code == ErrorCode::kUnsupported;
     return fail(
         is_refusal_of_group(error) ? ExitCode::kFailed : exit_code_of(error.code), cause_of(error),
         fmt::format(
             "{} of {} sent; stopped at dead letter {}:{}{}: {}", report.sent, report.selected,
             range.name(), range.begin,
             exit_code_of(error.code) == ExitCode::kUnreachable ? ", which may have been sent" : "",
-            is_old ? "Apache RocketMQ and earlier Gantry brokers cannot resend to one group"
-                   : error.message),
-        is_old || cause_of(error) == Cause::kNotResent
+            is_apache ? "Apache RocketMQ cannot resend to one group" : error.message),
+        is_apache || cause_of(error) == Cause::kNotResent
             ? "With --all-groups, dead letters go to every group of their topic."
             : resume_hint(options, rest));
   }

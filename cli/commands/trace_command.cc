@@ -260,14 +260,8 @@ Outcome trace_message(Context& context, TraceOptions options) {
     return bad_usage(fmt::format("a message id or key must have 1 to {} bytes",
                                  protocol::TraceHeader::kKeyBytesMax));
   }
-  // For compatibility, --topic can also name the trace topic. Its messages show which is meant.
-  if (options.topic == options.trace_topic) options.topic.clear();
-  if (!options.topic.empty() && !options.topic.starts_with('%') &&
-      options.trace_topic == kDefaultTraceTopic) {
+  if (!options.topic.empty() && !options.topic.starts_with('%'))
     GANTRY_TRY(context.route(options.topic));
-    if (has_client_traces(context, options.topic, options.id))
-      options.trace_topic = std::exchange(options.topic, {});
-  }
   TraceReport report;
   GANTRY_TRY(ask_for_history(context, options, report));
   ask_for_client_traces(context, options, report);

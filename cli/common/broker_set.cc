@@ -27,7 +27,7 @@ std::expected<BrokerSet, Failure> BrokerSet::find(Context& context, const std::s
 }
 
 // In another network, the HTTP address may belong to a different host. A broker does not forward
-// requests if it runs an earlier release, or for an ordinary user.
+// requests for an ordinary user.
 BrokerSet BrokerSet::of(Context& context, const BrokerNode& node, std::string http_address) {
   const auto answer =
       http::send({.host_port = http_address, .path = "/v1/members", .timeout = kReachedWithin});

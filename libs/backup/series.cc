@@ -49,8 +49,6 @@ void describe(F& f, T& t) {
   f("deleting", t.is_deleting);
   f("bytes", t.bytes);
   f("sets", t.sets);
-  f("members", t.members);
-  f("lineage", t.label);
 }
 
 Result<void> Series::write(const SeriesEntry& entry) const {
@@ -221,18 +219,7 @@ Result<void> Series::complete(const std::string& name, const Saved& saved,
                       fmt::format("the backup {} was deleted while it was made", name));
   }
   own->bytes = 0;
-  own->members.clear();
-  for (const auto& [set, backup] : saved) {
-    own->bytes += backup.manifest.log_bytes();
-    const auto membership = raft::Membership::decode(backup.manifest.membership);
-    if (!membership) continue;
-    for (const raft::Member& member : membership->members) own->members.push_back(member.id);
-  }
-  const auto newest_first = all | std::views::reverse;
-  const auto earlier = std::ranges::find_if(newest_first, [&](const SeriesEntry& entry) {
-    return entry.completed_ms != 0 && check_replaced(entry, saved).has_value();
-  });
-  own->label = earlier == newest_first.end() ? name : earlier->label;
+  for (const auto& [set, backup] : saved) own->bytes += backup.manifest.log_bytes();
   own->completed_ms = now_ms;
   return write(*own);
 }

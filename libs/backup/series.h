@@ -24,9 +24,6 @@ struct SeriesEntry {
   bool is_deleting = false;
   std::int64_t bytes = 0;
   std::vector<std::string> sets;
-  // Only earlier releases read these two. They prune the backups that have the same label.
-  std::vector<std::string> members;
-  std::string label;
   std::string damage;  // why the entry cannot be read; then only its name is known
 };
 

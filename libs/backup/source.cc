@@ -75,7 +75,7 @@ Result<Source::State> Source::read_state() {
   State state;
   state.end = protocol::ReadStateHeader().end;
   std::int64_t bytes = 0;
-  std::optional<std::string> checksum;  // earlier releases send none
+  std::int64_t checksum = 0;
   do {
     const auto answer = GANTRY_TRY(
         ask(make_request(RequestCode::kReadState,
@@ -89,10 +89,10 @@ Result<Source::State> Source::read_state() {
     state.membership = answer.find("membership").value_or("");
     state.terms = answer.find("terms").value_or("");
     state.has_segments = answer.find("segments").value_or("0") != "0";
-    checksum = answer.find("checksum");
+    GANTRY_TRY(take(answer, "checksum", checksum));
     state.snapshot += answer.body;
   } while (std::ssize(state.snapshot) < bytes);
-  if (checksum && *checksum != std::to_string(crc32(state.snapshot)))
+  if (checksum != crc32(state.snapshot))
     return make_error(ErrorCode::kCorrupt, "the snapshot of " + address_ + " has a wrong checksum");
   return state;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests for handling incidents. Apache RocketMQ and earlier releases fail them with
+// Requests for handling incidents. Apache RocketMQ fails them with
 // kUnsupported.
 #pragma once
 

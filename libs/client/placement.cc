@@ -173,12 +173,8 @@ Result<std::string> TopicPlacer::why_fixed(const std::string& topic) {
     auto all = Broker(connections_, set.leader).summaries({topic, {}, false, true});
     if (!all) return make_error(ErrorCode::kUnavailable, all.error().message);
     const protocol::TopicSummary& summary = all->topics[topic];
-    if (!summary.ordered_by) {
-      return make_error(ErrorCode::kUnavailable,
-                        fmt::format("the leader of {} runs an older release, which does not report "
-                                    "whether a topic is consumed in order: upgrade it",
-                                    name));
-    }
+    if (!summary.ordered_by)
+      return make_error(ErrorCode::kUnavailable, name + " does not report on the topic");
     if (summary.is_static == true)
       return make_error(ErrorCode::kInvalidArgument, "a static topic stays on its broker sets");
     if (why.empty()) why = why_settings_fix(config);

@@ -238,6 +238,12 @@ void check_broker(BrokerConfig& config, std::vector<std::string>& errors,
   check_durability(config, errors);
   check_access(config, errors);
   check_features(config, warnings);
+  constexpr int kLevelMin = 19;  // state::kServingLevel
+  if (config.max_feature_level > 0 && config.max_feature_level < kLevelMin) {
+    errors.push_back(fmt::format(
+        "maxFeatureLevel is {}, but this release raises every broker set to {}: write that level",
+        config.max_feature_level, kLevelMin));
+  }
 }
 
 void fill_defaults(BrokerConfig& config, const HostFacts& host) {

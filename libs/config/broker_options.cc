@@ -140,8 +140,8 @@ constexpr auto kRows = std::to_array<Binding<BrokerConfig>>({
         {.key = "maxFeatureLevel",
          .type = OptionType::kInt,
          .description = "Highest feature level that the broker set reaches by itself, so that an "
-                        "[upgrade can be undone](../operations/upgrade.md#keep-the-way-back). 0 "
-                        "means no limit.",
+                        "[upgrade can be undone](../operations/upgrade.md#keep-the-way-back). At "
+                        "least 19; 0 means no limit.",
          .min = 0,
          .max = 1000,
          .gantry_only = true}),

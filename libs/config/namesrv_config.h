@@ -43,7 +43,6 @@ struct NamesrvConfig {
   std::vector<std::string> unsigned_broker_hosts;
 
   // Process.
-  int shards = 0;  // accepted for configurations of earlier releases
   std::string log_level = "info";
   std::string log_format = "text";
 

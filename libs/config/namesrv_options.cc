@@ -82,13 +82,6 @@ constexpr auto kRows = std::to_array<Binding<NamesrvConfig>>({
          .default_note = "none",
          .gantry_only = true}),
     // Process.
-    row<&N::shards>(
-        {.key = "shards",
-         .type = OptionType::kInt,
-         .description = "Ignored: a NameServer has one event loop. A value above 1 logs a warning.",
-         .min = 0,
-         .max = 256,
-         .gantry_only = true}),
     row<&N::log_level>(log_level_option(Change::kLive)),
     row<&N::log_format>(kLogFormatOption),
     // Routes.

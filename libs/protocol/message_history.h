@@ -170,7 +170,6 @@ struct GroupExplanation {
   std::vector<LagReason> reasons;
   TopicFilters filters;
   std::int64_t oldest_waiting_ms = 0;  // a store time, or 0 without lag
-  // Earlier releases omit the following fields.
   std::vector<Subscribers> subscribers{};
   std::vector<std::string> notes{};  // why reasons can be missing, as sentences for the user
   bool is_ordered = false;

@@ -43,17 +43,13 @@ struct SiteStatus {
 // follower's membership.
 struct OpenFeedHeader {
   std::int64_t begin = 0, end = 0;
-  std::string epochs{};
-  std::string term_starts{};  // ";position:store time;" of the latest terms' first records
-  std::string terms{};        // the lineage's terms; earlier releases send only the two above
-  std::int64_t applied = 0;   // the end of its state, which can be ahead of the log
+  std::string terms{};       // lineage::encode_terms()
+  std::int64_t applied = 0;  // the end of its state, which can be ahead of the log
   bool wants_snapshot = false;
 
   static void fields(auto& f, auto& t) {
     f.must("begin", t.begin);
     f.must("end", t.end);
-    f.may("epochs", t.epochs);
-    f.may("termStarts", t.term_starts);
     f.may("terms", t.terms);
     f.may("applied", t.applied);
     f.may("snapshot", t.wants_snapshot);

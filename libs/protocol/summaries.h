@@ -20,7 +20,7 @@ struct SummariesHeader {
   std::string_view groups;
   bool with_ages = false;
   bool with_order = false;
-  // Asks for `term` and `loads` instead of the summaries. Earlier releases ignore it.
+  // Asks for `term` and `loads` instead of the summaries.
   bool for_scaling = false;
   // With for_scaling: the topics of each group, as positions in `topics`, such as "0,1;1".
   std::string_view group_topics{};
@@ -39,13 +39,13 @@ struct SummariesHeader {
 
 struct TopicSummary {
   std::vector<std::int64_t> min_offsets, max_offsets;  // by queue id
-  // These two are set only for `with_order`. Earlier releases omit them.
+  // These two are set only for `with_order`.
   std::optional<bool> is_static{};
   std::optional<std::string> ordered_by{};  // a group that consumes the topic in order, or empty
 };
 
 struct GroupSummary {
-  std::int64_t lag = 0;           // earlier releases include deleted messages
+  std::int64_t lag = 0;
   std::int64_t retained_lag = 0;  // without messages that have been deleted
   std::int64_t missed = 0;        // deleted unconsumed after the group began their queue
   std::int64_t oldest_ms = 0;     // store time of the oldest unconsumed message, or 0

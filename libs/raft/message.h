@@ -59,7 +59,7 @@ struct AppendAnswer {
   LogPosition written;  // in the page cache
   LogPosition durable;  // on disk
   bool recovering = false;
-  bool passive = false;  // see Core::set_passive(); earlier releases do not send it
+  bool passive = false;  // see Core::set_passive()
   bool operator==(const AppendAnswer&) const = default;
 };
 

@@ -430,8 +430,6 @@ Result<Decoded> get(const proto::Hello& in) {
   hello.feature_level = in.feature_level();
   hello.max_feature_level = in.max_feature_level();
   hello.start = in.start();
-  hello.snapshot_pieces = in.snapshot_pieces();
-  hello.repairs = in.repairs();
   hello.nonce = in.nonce();
   hello.formed = in.formed();
   if (hello.formed) {
@@ -471,8 +469,8 @@ std::string encode(const Hello& hello) {
   out.set_clock_ms(hello.clock_ms);
   out.set_clock_set_ms(hello.clock_set_ms);
   out.set_process(hello.process);
-  out.set_snapshot_pieces(hello.snapshot_pieces);
-  out.set_repairs(hello.repairs);
+  out.set_snapshot_pieces(true);
+  out.set_repairs(true);
   out.set_nonce(hello.nonce);
   out.set_formed(hello.formed);
   out.set_given_up(hello.given_up);

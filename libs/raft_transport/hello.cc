@@ -69,6 +69,13 @@ Result<void> check_hello(const Hello& own, const Hello& theirs) {
   if (own.broker_name != theirs.broker_name) {
     return refuse("brokerName", own.broker_name, theirs.broker_name);
   }
+  if (theirs.feature_level < kPeerLevelMin) {
+    return make_error(
+        ErrorCode::kConflict,
+        fmt::format("{} runs a release of feature level {}, and a rolling upgrade needs {}: stop "
+                    "all members of the broker set, and start them with this release",
+                    speaker(theirs), theirs.feature_level, kPeerLevelMin));
+  }
   if (own.file_bytes != theirs.file_bytes) {
     return refuse("mappedFileSizeCommitLog", own.file_bytes, theirs.file_bytes);
   }

@@ -177,11 +177,6 @@ const TcpTransport::Link* TcpTransport::link_to(const raft::MemberId& to) const 
   return link == links_.rend() ? nullptr : &link->second;
 }
 
-std::optional<bool> TcpTransport::takes_pieces(const raft::MemberId& to) const {
-  const Link* link = link_to(to);
-  return link == nullptr ? std::nullopt : std::optional(link->hello->snapshot_pieces);
-}
-
 void TcpTransport::send(const raft::Member& to, const raft::Message& message,
                         std::span<const io::Slice> bytes) {
   const Link* link = link_to(to.id);
@@ -198,8 +193,7 @@ void TcpTransport::send(const raft::Member& to, const raft::Message& message,
 void TcpTransport::send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
                                std::string_view bytes) {
   const Link* link = link_to(to);
-  // An earlier release would close the connection.
-  if (link == nullptr || link->refused || !link->hello->repairs) return;
+  if (link == nullptr || link->refused) return;
   if (!link->channel->send(encode(message), {&bytes, 1})) ++dropped_;
 }
 

@@ -103,7 +103,6 @@ class TcpTransport final : public replog::PeerTransport, private net::FrameHandl
   void send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
                    std::string_view bytes) override;
   void flush() override;
-  std::optional<bool> takes_pieces(const raft::MemberId& to) const override;
 
   const Hello& self() const { return self_; }
   std::vector<Peer> peers() const;  // newest first

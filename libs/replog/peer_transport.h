@@ -21,14 +21,11 @@ class PeerTransport {
   // call.
   virtual void send(const raft::Member& to, const raft::Message& message,
                     std::span<const io::Slice> bytes) = 0;
-  // Dropped if the member is not connected, or runs a release without repairs.
+  // Dropped if the member is not connected.
   virtual void send_repair(const raft::MemberId& /*to*/, const RepairMessage& /*message*/,
                            std::string_view /*bytes*/) {}
   // Sends queued messages now, instead of at the end of the loop iteration.
   virtual void flush() {}
-  // Whether the member accepts a snapshot in pieces; nullopt if it is not connected. Earlier
-  // releases accept a snapshot only as one message.
-  virtual std::optional<bool> takes_pieces(const raft::MemberId& to) const = 0;
 };
 
 }  // namespace gantry::replog

@@ -11,9 +11,6 @@ namespace {
 
 constexpr Logger kLog("raft");
 
-// A larger snapshot may exceed the frame limit of a member that does not accept pieces.
-constexpr std::int64_t kWholeBytesMax = 64 << 20;
-
 }  // namespace
 
 SnapshotSender::SnapshotSender(const raft::Core& core, PeerTransport& transport,
@@ -89,20 +86,9 @@ void SnapshotSender::loaded(LogPosition asked, Result<SnapshotImagePtr> image) {
 
 void SnapshotSender::offer(const raft::MemberId& to, Transfer& transfer) {
   transfer.quiet = 0;
-  const std::optional<bool> takes_pieces = transport_.takes_pieces(to);
-  if (!takes_pieces) return;  // not connected
   raft::InstallSnapshot install = core_.describe_install();
   install.position = image_->id.position;
-  if (image_->id.size <= options_.piece_bytes || !*takes_pieces) {
-    if (image_->id.size > kWholeBytesMax) {
-      static RateLimit limit(60000);
-      kLog.warn(
-          limit,
-          "member {} runs a release that takes a snapshot in one message only, and this one of "
-          "{} bytes may be too large for that: upgrade the member",
-          to, image_->id.size);
-    }
-    transfer.whole = image_->id.size > options_.piece_bytes;
+  if (image_->id.size <= options_.piece_bytes) {
     if (const auto all = read(0, image_->id.size))
       send(to, core_.compose(to, std::move(install)), *all);
     return;
@@ -165,7 +151,7 @@ void SnapshotSender::tick() {
   if (transfers_.empty() || loading_ || image_ == nullptr) return;
   if (!usable()) return load();
   for (auto& [to, transfer] : transfers_) {
-    if (!transfer.whole && ++transfer.quiet >= quiet_ticks_) offer(to, transfer);
+    if (++transfer.quiet >= quiet_ticks_) offer(to, transfer);
   }
 }
 

@@ -62,7 +62,6 @@ class SnapshotSender {
   struct Transfer {
     std::int64_t received = 0, sent = 0;
     bool offered = false;  // an offer is in flight; pieces wait for its response
-    bool whole = false;    // a large snapshot went as one message, so the core's timeout applies
     int quiet = 0;         // ticks without a response
   };
 

@@ -38,6 +38,9 @@ namespace gantry::state {
 inline constexpr std::int32_t kBaseFeatureLevel = 1;
 // The highest feature level whose commands this build understands.
 inline constexpr std::int32_t kSupportedFeatureLevel = 20;
+// The lowest level at which a set serves: that of the previous release. A leader's first command
+// raises its set to it, so only code that reads older data asks for a level below it.
+inline constexpr std::int32_t kServingLevel = 19;
 // From this level on, members compare their state (compare_state_command).
 inline constexpr std::int32_t kCompareStateLevel = 2;
 // Consumer groups' subscriptions are replicated (put_subscriptions_command).

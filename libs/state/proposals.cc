@@ -187,10 +187,7 @@ bool Proposals::is_topic_unsettled(std::string_view name) const {
 
 const protocol::SubscriptionGroupConfig* Proposals::find_group(std::string_view name) const {
   if (const auto* const stored = find(machine_.groups(), overlays_->groups, name)) return stored;
-  if (!has_light_groups_ || !protocol::is_valid_light_queue_name(name) ||
-      feature_level() < kLightQueuesLevel) {
-    return nullptr;
-  }
+  if (!has_light_groups_ || !protocol::is_valid_light_queue_name(name)) return nullptr;
   light_group_.group_name = name;
   return &light_group_;
 }

@@ -326,7 +326,6 @@ Result<void> StateMachine::apply_set_feature_level(LogPosition record_end,
   if (feature_level_ < kSafeDefaultsLevel && level >= kSafeDefaultsLevel)
     exact_begins_after_ = record_end;
   feature_level_ = level;
-  notify([&](Listener& listener) { listener.on_feature_level(level); });
   return {};
 }
 

@@ -70,7 +70,6 @@ class StateMachine {
     // All groups' consumer offsets for these topics or lite topics were removed.
     virtual void on_topics_forgotten(const TopicNames& /*names*/) {}
     virtual void on_trim(LogPosition /*position*/) {}
-    virtual void on_feature_level(std::int32_t /*level*/) {}
     // The state is being hashed for a comparison. See continue_digest().
     virtual void on_digest_begun() {}
     // Reports the hashes of this member's state and of the leader's, both taken at `own.position`.

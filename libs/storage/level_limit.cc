@@ -5,7 +5,6 @@
 #include <string>
 
 #include "base/decimal.h"
-#include "state/commands.h"
 
 namespace gantry::storage {
 
@@ -14,7 +13,7 @@ std::int32_t limit_of_file(std::optional<std::string_view> text, std::int32_t le
   if (digits.ends_with('\n')) digits.remove_suffix(1);
   if (std::int32_t setting = 0; read_decimal(digits, setting) && setting >= 0)
     return limit_of_setting(setting);
-  return level == state::kBaseFeatureLevel ? kPreviousReleaseLevel : level;
+  return level;
 }
 
 std::int32_t level_limit(io::FileSystem& files, const config::BrokerConfig& config,

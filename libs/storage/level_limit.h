@@ -13,7 +13,6 @@
 namespace gantry::storage {
 
 inline constexpr std::int32_t kNoLevelLimit = INT32_MAX;
-inline constexpr std::int32_t kPreviousReleaseLevel = 18;
 
 // A setting of 0 means no limit.
 constexpr std::int32_t limit_of_setting(std::int32_t max_level) {
@@ -21,7 +20,7 @@ constexpr std::int32_t limit_of_setting(std::int32_t max_level) {
 }
 
 // Parses the limit from a file's `text`, for a set at `level`. Without a valid file, a set keeps
-// its level, and a new one begins at that of the previous release.
+// its level.
 std::int32_t limit_of_file(std::optional<std::string_view> text, std::int32_t level);
 
 // Returns the lower of maxFeatureLevel and the file's limit. Reads the file, if one is configured.

@@ -8,8 +8,6 @@
 
 #include "logging/log.h"
 #include "storage/fork_record.h"
-#include "storage/known_group.h"
-#include "storage/level_limit.h"
 
 namespace gantry::storage {
 namespace {
@@ -46,6 +44,7 @@ Result<void> Member::start(const replog::RecoveredLog& recovered) {
       !import_ && (!recovered.loss.empty() || parts_.log->hard_state().state().recovering);
   GANTRY_TRY(replica_.start(recovered));
   offsets_timer_ = parts_.loop.every(kOffsetsPeriod, [this] {
+    if (replica_.leading()) raise_to_serving_level();  // if the log had refused the command
     flush_offsets();
     if (replica_.is_standby()) may_lack_messages_ = false;
     const raft::Core& core = replica_.core();
@@ -77,6 +76,7 @@ void Member::on_leading(Term term) {
   parts_.queues.reset_next();
   queue_ends_.restore();
   proposals_.begin_term(term);
+  raise_to_serving_level();
   store_time_.begin_term();
   record_fork_if_needed();
   if (import_) import_from_apache();
@@ -102,13 +102,11 @@ void Member::on_raft_changed() {
   for (RoleObserver* observer : parts_.role_observers) observer->on_raft_changed();
 }
 
-// Only for a set of one, where no other member has to understand the new level's commands.
-void Member::raise_feature_level() {
-  const std::int32_t level =
-      std::min(parts_.state.supported_level(),
-               level_limit(parts_.files, parts_.config, proposals_.feature_level()));
-  if (proposals_.feature_level() >= level) return;
-  proposals_.set_feature_level(level, [](const Result<void>& done) {
+// Members refuse peers below this level, so nobody has to be asked. All later records of the term
+// follow the command, and are applied at that level.
+void Member::raise_to_serving_level() {
+  if (proposals_.feature_level() >= state::kServingLevel) return;
+  proposals_.set_feature_level(state::kServingLevel, [](const Result<void>& done) {
     if (!done) kLog.error("raising the feature level failed: {}", done.error().message);
   });
 }
@@ -119,7 +117,6 @@ void Member::record_fork_if_needed() {
   const raft::Membership& group = replica_.core().membership();
   if (!may_lack_messages_ && parts_.state.membership().membership.recoveries == group.recoveries)
     return;
-  if (group.members.size() == 1) raise_feature_level();
   kLog.warn(
       "acknowledged messages may have been lost, so their offsets may be given out again: reset "
       "consumers that keep their own offsets");
@@ -134,7 +131,6 @@ void Member::record_fork_if_needed() {
 }
 
 void Member::import_from_apache() {
-  if (alone(parts_, true)) raise_feature_level();
   proposals_.import(*import_, lifetime_.guard([this](const Result<void>& done) {
     if (!done)
       return kLog.error("importing RocketMQ's configuration failed: {}", done.error().message);

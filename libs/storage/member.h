@@ -52,7 +52,7 @@ class Member final : private replog::ReplicaListener {
   io::Spool make_spool() override { return parts_.make_spool(); }
   Result<void> install_snapshot(LogPosition begin, const io::Spool& snapshot) override;
 
-  void raise_feature_level();
+  void raise_to_serving_level();
   void record_fork_if_needed();
   void import_from_apache();
   void create_system_topics();

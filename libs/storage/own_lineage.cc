@@ -14,7 +14,6 @@ std::vector<lineage::TermBegin> known_terms(StoreView& storage) {
 // A stored copy is looked up in a running set's terms, so its latest ones suffice.
 std::string terms_to_store(StoreView& storage) {
   constexpr std::size_t kStoredTermsMax = 32;
-  if (storage.state().feature_level() < state::kLineageLevel) return {};
   return lineage::encode_terms(committed_lineage(storage).terms, kStoredTermsMax);
 }
 

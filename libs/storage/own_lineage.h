@@ -9,7 +9,7 @@ namespace gantry::storage {
 
 // The terms that the state or the log knows. The state can be ahead of the log.
 std::vector<lineage::TermBegin> known_terms(StoreView& storage);
-// Encodes the terms for a bucket or a backup. Empty below the feature level that stores terms.
+// Encodes the terms for a bucket or a backup.
 std::string terms_to_store(StoreView& storage);
 lineage::Lineage committed_lineage(StoreView& storage);
 

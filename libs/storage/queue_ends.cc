@@ -44,16 +44,6 @@ std::map<std::pair<std::string_view, std::int32_t>, QueueOffset> ends_by_consume
 
 }  // namespace
 
-QueueEnds::QueueEnds(Parts& parts, state::Proposals& proposals)
-    : parts_(parts), proposals_(proposals) {
-  parts.state.add_listener(this);
-}
-
-QueueEnds::~QueueEnds() {
-  lifetime_.end();
-  parts_.state.remove_listener(this);
-}
-
 void QueueEnds::restore() {
   for (const auto& [topic, ends] : parts_.state.topics().all_queue_ends()) {
     for (const auto& [queue_id, end] : ends) parts_.queues.continue_at(topic, queue_id, end);
@@ -68,7 +58,7 @@ void QueueEnds::note_soon() {
 }
 
 void QueueEnds::note(LogPosition log_begin, state::Proposals::Done done) {
-  if (!proposals_.leading() || proposals_.feature_level() < state::kQueueEndsLevel) {
+  if (!proposals_.leading()) {
     if (done) done({});
     return;
   }

@@ -15,10 +15,9 @@
 
 namespace gantry::storage {
 
-class QueueEnds final : private state::StateMachine::Listener {
+class QueueEnds {
  public:
-  QueueEnds(Parts& parts, state::Proposals& proposals);
-  ~QueueEnds() override;
+  QueueEnds(Parts& parts, state::Proposals& proposals) : parts_(parts), proposals_(proposals) {}
   QueueEnds(const QueueEnds&) = delete;
   QueueEnds& operator=(const QueueEnds&) = delete;
 
@@ -41,7 +40,6 @@ class QueueEnds final : private state::StateMachine::Listener {
   };
   void start_round();
   bool note_some(const std::shared_ptr<Round>& round, WorkBudget& budget);
-  void on_feature_level(std::int32_t /*level*/) override { note_soon(); }
 
   Parts& parts_;
   state::Proposals& proposals_;

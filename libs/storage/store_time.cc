@@ -33,8 +33,8 @@ void StoreTime::begin_term() {
   steps_ = state_.clock_steps();
   stepped_ms_ = state_.timers().stepped_ms();
   replog::StoreClock& clock = log_.store_clock();
-  // Below kClockStepsLevel, use the wall clocks, as older releases do. This member may have
-  // received the last record late, and without steps that error could not be corrected.
+  // Below kClockStepsLevel, use the wall clocks, as the writer of that log did. This member may
+  // have received the last record late, and without steps that error could not be corrected.
   const bool has_steps = state_.feature_level() >= state::kClockStepsLevel;
   if (!clock.known() || !has_steps) {
     clock.judge(clock.judged_wall_ms() + steps_.ahead_ms());
@@ -55,12 +55,11 @@ std::int64_t StoreTime::passed_ms() {
 
 // Appends the step to the log. Returns false if it was rejected, and so must not take effect.
 bool StoreTime::write_down(const state::ClockStep& step) {
-  const bool counts = proposals_.feature_level() >= state::kTimersLevel;
   const auto refused = std::make_shared<bool>(false);
   proposals_.step_clock(step, [refused](const Result<void>& done) { *refused = !done; });
   if (*refused) return false;
   steps_.add(step);
-  if (counts) stepped_ms_ += step.by_ms;
+  stepped_ms_ += step.by_ms;
   return true;
 }
 

@@ -29,16 +29,6 @@ Result<LogPosition> first_entry(index::QueueStore& queues, std::string_view topi
 
 }  // namespace
 
-TopicBegins::TopicBegins(Parts& parts, state::Proposals& proposals)
-    : parts_(parts), proposals_(proposals) {
-  parts.state.add_listener(this);
-}
-
-TopicBegins::~TopicBegins() {
-  lifetime_.end();
-  parts_.state.remove_listener(this);
-}
-
 // Deferred, because nothing can be appended while records are being applied.
 void TopicBegins::find(std::string from) {
   parts_.loop.post(lifetime_.guard([this, from = std::move(from)] { propose(from); }));
@@ -47,8 +37,7 @@ void TopicBegins::find(std::string from) {
 // A topic begins at the first entry of its queues, or at the commit position if they have none.
 void TopicBegins::propose(const std::string& from) {
   const state::StateMachine& state = parts_.state;
-  if (!proposals_.leading() || state.feature_level() < state::kTopicBeginsLevel) return;
-  if (state.topics().knows_all_begins()) return;
+  if (!proposals_.leading() || state.topics().knows_all_begins()) return;
   const auto& all = state.topics().all();
   auto at = all.lower_bound(from);
   std::vector<state::TopicBegin> found;

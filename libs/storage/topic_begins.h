@@ -13,10 +13,9 @@
 
 namespace gantry::storage {
 
-class TopicBegins final : private state::StateMachine::Listener {
+class TopicBegins {
  public:
-  TopicBegins(Parts& parts, state::Proposals& proposals);
-  ~TopicBegins() override;
+  TopicBegins(Parts& parts, state::Proposals& proposals) : parts_(parts), proposals_(proposals) {}
   TopicBegins(const TopicBegins&) = delete;
   TopicBegins& operator=(const TopicBegins&) = delete;
 
@@ -25,7 +24,6 @@ class TopicBegins final : private state::StateMachine::Listener {
 
  private:
   void propose(const std::string& from);
-  void on_feature_level(std::int32_t /*level*/) override { find(); }
 
   Parts& parts_;
   state::Proposals& proposals_;

@@ -28,7 +28,7 @@ Result<bool> consumes_lites(client::Broker& leader, const std::string& group,
                             const protocol::TopicConfig& topic);
 
 // Returns one reading for each group, with its time unset. Sends one request for every 200 groups
-// or topics, or several for each group if the leader runs an earlier release.
+// or topics.
 Result<std::vector<LoadReading>> read_loads(client::Connections& connections, const BrokerSet& set,
                                             std::span<const GroupTopics> groups);
 

@@ -51,8 +51,7 @@ void GroupMeter::note(const std::string& name, LoadReading reading) {
   OnSet& set = sets_[name];
   const std::int64_t now_us = reading.at_us;
   first_us_ = first_us_.value_or(now_us);
-  if (!set.base || !reading.term || set.base->term != reading.term ||
-      now_us - set.base->at_us > kReadingAgeMaxUs)
+  if (!set.base || set.base->term != reading.term || now_us - set.base->at_us > kReadingAgeMaxUs)
     set.base = set.latest = reading;
   if (set.latest && reading.load.delivered > set.latest->load.delivered) served_us_ = now_us;
   if (const std::int64_t length_us = now_us - set.base->at_us; length_us >= kIntervalUs) {
@@ -93,14 +92,13 @@ void GroupMeter::add_rates(const OnSet& set, std::int64_t now_us, GroupFigures& 
   group.has_enough_samples = group.has_enough_samples && sum.length_us >= kWindowUs / 2;
   // Divide by at least half the window, so that an early burst does not count as a lasting rate.
   const double seconds = static_cast<double>(std::max(sum.length_us, kWindowUs / 2)) / kSecondUs;
-  if (group.arrivals) *group.arrivals += static_cast<double>(sum.arrivals) / seconds;
+  group.arrivals += static_cast<double>(sum.arrivals) / seconds;
   finished += static_cast<double>(sum.finished) / seconds;
   if (consumer_seconds > 0) per_consumer += static_cast<double>(sum.finished) / consumer_seconds;
 }
 
 Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std::int64_t now_us) {
-  GroupFigures group{.arrivals = 0,
-                     .has_enough_samples = now_us - first_us_.value_or(now_us) >= kWindowUs};
+  GroupFigures group{.has_enough_samples = now_us - first_us_.value_or(now_us) >= kWindowUs};
   std::vector<std::int64_t> queues;  // by topic
   std::vector<std::string> missing;
   bool is_counted = false, is_shared = false, is_exclusive = false;
@@ -131,13 +129,12 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
     if (load.lite_topics) group.lite_topics = group.lite_topics.value_or(0) + *load.lite_topics;
     group.is_throttled = group.is_throttled || (load.is_throttled && load.lag > 0);
     group.broadcasts = group.broadcasts || load.broadcasts;
-    if (!set.latest->term) group.arrivals.reset();
     add_rates(set, now_us, group, finished, per_consumer);
   }
   group.missing = fmt::format("{}", fmt::join(missing, "; "));
   if (!is_counted && !missing.empty()) return make_error(ErrorCode::kUnavailable, group.missing);
   // Cap kept_consumers, or a consumer that is not a replica would raise the count at every step.
-  const std::pair gaps(!missing.empty(), !group.arrivals || !group.has_enough_samples);
+  const std::pair gaps(!missing.empty(), !group.has_enough_samples);
   if (std::exchange(gaps_, gaps) != gaps)
     consumers_before_gap_ = std::max(consumers_, group.consumers);
   group.kept_consumers = std::min(group.consumers, consumers_before_gap_);
@@ -145,7 +142,7 @@ Result<GroupFigures> GroupMeter::figures(std::span<const std::string> sets, std:
   if (!queues.empty()) group.queues = std::ranges::max(queues);
   group.shares_queues = is_shared && !is_exclusive;
   group.was_just_served = served_us_ && now_us - *served_us_ <= kIntervalUs;
-  const bool has_work = group.arrivals && group.lag > 0 && group.consumers > 0;
+  const bool has_work = group.lag > 0 && group.consumers > 0;
   group.stalled_s = duration_of(has_work, stalled_since_us_, now_us) / kSecondUs;
   const bool has_backlog = has_work && !group.is_throttled && finished > 0 &&
                            static_cast<double>(group.lag) > kBacklogSeconds * finished;

@@ -19,7 +19,7 @@ namespace gantry::ops {
 
 struct LoadReading {
   protocol::GroupLoad load{};
-  std::optional<std::int64_t> term{};  // absent if the leader is too old to report its counters
+  std::int64_t term = 0;
   std::int64_t at_us = 0;
 };
 

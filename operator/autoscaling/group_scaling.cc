@@ -175,7 +175,7 @@ Json GroupScaling::figures_for_status(const CustomResource& resource,
   if (!is_known || figures.contains("lag")) return figures;
   figures["lag"] = entry->figures.lag;
   figures["wantedReplicas"] = entry->wanted.replicas;
-  if (entry->figures.arrivals) figures["arrivalsPerSecond"] = rounded(*entry->figures.arrivals);
+  figures["arrivalsPerSecond"] = rounded(entry->figures.arrivals);
   if (entry->figures.observed_rate) figures[kObservedRate] = rounded(*entry->figures.observed_rate);
   if (entry->wanted.limited_by != ReplicaLimit::kNone)
     figures["limitedBy"] = to_string(entry->wanted.limited_by);
@@ -235,26 +235,18 @@ kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resour
   std::string config_map;
   if (scaling_key(resource) != resource.name) {
     // As a fallback, KEDA reads the scaler's CA Secret, which the user may have copied there.
-    const auto use_secret = [&](const std::string& why) {
+    if (const auto ca = kube::read_small_file(scaler_.ca_file); !ca) {
       static RateLimit limit(600'000);
       Logger("operator")
           .warn(limit, "copy ca.crt of Secret {} to namespace {}, because the operator cannot: {}",
-                scaler_.ca_secret, resource.name_space, why);
-    };
-    if (const auto ca = kube::read_small_file(scaler_.ca_file); !ca) {
-      use_secret(ca.error().message);
+                scaler_.ca_secret, resource.name_space, ca.error().message);
     } else {
       const Json wanted = ca_config_map(resource, *ca);
       auto made =
           kube::Objects(client_, {.kind = "ConfigMap", .plural = "configmaps"}, resource.name_space)
               .create(wanted.dump(-1, ' ', false, Json::error_handler_t::replace), stop);
-      if (made || made.error().is_status(409)) {
-        config_map = text_at(wanted, "/metadata/name");
-      } else if (made.error().is_status(403)) {
-        use_secret(made.error().describe());  // the Role is from an earlier release
-      } else {
-        return made;
-      }
+      if (!made && !made.error().is_status(409)) return made;
+      config_map = text_at(wanted, "/metadata/name");
     }
   }
   return trigger_authentications(client_, resource)
@@ -313,11 +305,7 @@ std::optional<Condition> GroupScaling::find_obstacle(const Json& scaled, bool ha
                     {"autoscaling/v2", "HorizontalPodAutoscaler", "horizontalpodautoscalers"},
                     text_at(scaled, "/metadata/namespace"))
           .get(name, stop);
-  if (!autoscaler) {
-    // A Role written for an earlier release lacks this permission.
-    if (autoscaler.error().is_status(403)) return std::nullopt;
-    return blocked(kAutoscalerFails, autoscaler.error().describe());
-  }
+  if (!autoscaler) return blocked(kAutoscalerFails, autoscaler.error().describe());
   const Json state = parse_json(autoscaler->json);
   for (const char* type : {"AbleToScale", "ScalingActive"}) {
     const Json condition = status_condition(state, type);

@@ -41,8 +41,8 @@ std::optional<ScalingSpec> scaling_of(const Json& spec) {
   text("/target/apiVersion", scaling.target_api_version);
   text("/target/kind", scaling.target_kind);
   text("/target/name", scaling.target);
-  // An earlier CRD has no upper bounds. One number beyond 32 bits would keep KEDA from reading any
-  // ScaledObject, and Kubernetes computes with thousandths of the target.
+  // A stored resource can predate the bounds of its CRD. One number beyond 32 bits would keep KEDA
+  // from reading any ScaledObject, and Kubernetes computes with thousandths of the target.
   const auto number = [&](const char* pointer, std::int64_t& value, std::int64_t least,
                           std::int64_t most = INT32_MAX) {
     value = std::clamp(number_at(given, pointer).value_or(value), least, most);

@@ -14,9 +14,8 @@ constexpr double kDemandMax = 1e6;
 
 double real(std::int64_t number) { return static_cast<double>(number); }
 
-double demand_by_rate(const ScalingSpec& spec, double rate, double arrivals,
-                      const GroupFigures& group) {
-  const double work = arrivals + real(group.lag) / real(spec.wait_max_s);
+double demand_by_rate(const ScalingSpec& spec, double rate, const GroupFigures& group) {
+  const double work = group.arrivals + real(group.lag) / real(spec.wait_max_s);
   const double needed = std::min(std::ceil(work / rate), kDemandMax);
   const double queues = real(group.queues);
   if (group.shares_queues || group.lite_topics || needed < 1 || needed >= queues) return needed;
@@ -33,10 +32,9 @@ const char* to_string(ReplicaLimit limit) {
 
 WantedReplicas wanted_replicas(const ScalingSpec& spec, const GroupFigures& group) {
   using enum ReplicaLimit;
-  WantedReplicas wanted{
-      .demand = spec.rate_per_replica && group.arrivals
-                    ? demand_by_rate(spec, *spec.rate_per_replica, *group.arrivals, group)
-                    : real(group.lag) / real(spec.lag_per_replica)};
+  WantedReplicas wanted{.demand = spec.rate_per_replica
+                                      ? demand_by_rate(spec, *spec.rate_per_replica, group)
+                                      : real(group.lag) / real(spec.lag_per_replica)};
   const auto limit = [&](ReplicaLimit reason, std::int64_t most) {
     // Retries can be pending even if no topic has a queue left.
     const double cap = real(std::max<std::int64_t>(most, 1));
@@ -52,7 +50,7 @@ WantedReplicas wanted_replicas(const ScalingSpec& spec, const GroupFigures& grou
   }
   // Incomplete figures are too low, so they must not remove a consumer.
   const bool is_partial = !group.missing.empty();
-  if (is_partial || (spec.rate_per_replica && !(group.arrivals && group.has_enough_samples)))
+  if (is_partial || (spec.rate_per_replica && !group.has_enough_samples))
     wanted.demand = std::max(wanted.demand, real(group.kept_consumers));
   if (wanted.demand > real(spec.replicas_max)) wanted.limited_by = kMaxReplicas;
   wanted.replicas = std::max<std::int64_t>(

@@ -13,8 +13,8 @@ namespace gantry::ops {
 // A group's state, summed over the broker sets that respond.
 struct GroupFigures {
   std::int64_t lag = 0;
-  std::optional<double> arrivals{};  // per second; absent if a leader is too old to report them
-  std::int64_t queues = 0;           // the readable queues of the largest topic
+  double arrivals = 0;                        // per second
+  std::int64_t queues = 0;                    // the readable queues of the largest topic
   std::optional<std::int64_t> lite_topics{};  // those with lag, if the group consumes lite topics
   std::int64_t consumers = 0;
   std::int64_t kept_consumers = 0;  // no more than were online when the figures became incomplete

@@ -16,13 +16,11 @@ RemovedSets find_removed_sets(const config::OperatorConfig& config, const nlohma
   RemovedSets found;
   nlohmann::json& undrained = found.undrained;
   if (value_at(before, "/undrainedSets").is_object()) undrained = before["undrainedSets"];
-  // The status of an earlier release has only brokerSets. A set that never served has no messages.
-  for (const nlohmann::json* list : {&array_at(before, "/brokerSets"), &sets}) {
-    for (const nlohmann::json& set : *list) {
-      if (!set.contains("leader") && !flag_at(set, "/equipped").value_or(false)) continue;
-      nlohmann::json& lag = undrained[text_at(set, "/name")];
-      lag = number_at(set, "/consumerLag").value_or(lag.is_number() ? lag.get<std::int64_t>() : 0);
-    }
+  for (const nlohmann::json& set : sets) {
+    // A set that never served has no messages.
+    if (!set.contains("leader") && !flag_at(set, "/equipped").value_or(false)) continue;
+    nlohmann::json& lag = undrained[text_at(set, "/name")];
+    lag = number_at(set, "/consumerLag").value_or(lag.is_number() ? lag.get<std::int64_t>() : 0);
   }
   for (const std::string& name : drained) undrained.erase(name);
   for (const std::string& name : config.dropped_brokers) undrained.erase(name);

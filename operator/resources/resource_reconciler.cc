@@ -23,13 +23,8 @@ constexpr Logger kLog("operator");
 // The status field that lists the broker sets to which the spec has been applied.
 constexpr const char* kBrokerSets = "brokerSets";
 constexpr const char* kLastDrift = "lastDrift";
-constexpr std::int64_t kOldDefinitionMs = 60'000;
 constexpr const char* kNameTaken = "NameTaken";
 constexpr const char* kMoving = "Moving";
-// Status fields that an older CRD lacks.
-constexpr std::array<std::string_view, 9> kNewerFields{
-    "cluster",           "placement",      "fixedBecause", "reorderedGeneration",   "lag",
-    "arrivalsPerSecond", "wantedReplicas", "limitedBy",    "observedRatePerReplica"};
 
 bool may_pass(const Error& error) {
   return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kTimeout ||
@@ -397,28 +392,10 @@ void ResourceReconciler::tell(const CustomResource& resource, const Judgement& j
   if (needs_a_person(judgement.ready))
     conditions.push_back({"Stalled", Truth::kYes, judgement.ready.reason, judgement.ready.message});
   auto status = new_status(resource, conditions, more, now_ms);
-  if (!status) return;
-  const auto apply = [&] {
-    return kube::Objects(client_, kind, resource.name_space)
-        .apply_status(resource.name, status_patch(kind, resource.name, *status), kFieldManager,
-                      stop);
-  };
-  // Omit the fields that the installed CRD is too old to have. Helm does not upgrade CRDs.
-  if (now_ms >= old_definition_until_ms_) undefined_fields_.clear();
-  for (const std::string& field : undefined_fields_) status->erase(field);
-  if (*status == resource.status) return;
-  auto told = apply();
-  const auto is_refused = [&](std::string_view field) {
-    return !told && status->contains(field) &&
-           told.error().status.message.contains(".status." + std::string(field));
-  };
-  for (auto field = std::ranges::find_if(kNewerFields, is_refused); field != kNewerFields.end();
-       field = std::ranges::find_if(kNewerFields, is_refused)) {
-    kLog.warn("the CRD of {} is outdated: apply operator-config", kind.kind);
-    old_definition_until_ms_ = now_ms + kOldDefinitionMs;
-    status->erase(*undefined_fields_.emplace(*field).first);
-    told = apply();
-  }
+  if (!status || *status == resource.status) return;
+  const auto told = kube::Objects(client_, kind, resource.name_space)
+                        .apply_status(resource.name, status_patch(kind, resource.name, *status),
+                                      kFieldManager, stop);
   if (!told) {
     if (told.error().is_status(404)) return;  // the resource was deleted meanwhile
     kLog.warn("the status of {} {} cannot be updated: {}", kind.kind, resource.name,

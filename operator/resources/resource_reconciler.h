@@ -138,8 +138,6 @@ class ResourceReconciler {
   // The broker sets that already know which resource owns each topic, group or user. A set that is
   // missing here is new, and has yet to be told.
   std::vector<BrokerSet> checked_sets_;
-  Names undefined_fields_;  // status fields that are omitted until the time below
-  std::int64_t old_definition_until_ms_ = 0;
   bool settled_ = true;
 };
 

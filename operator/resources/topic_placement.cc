@@ -15,7 +15,6 @@ using Json = nlohmann::json;
 using protocol::Placement;
 
 constexpr Logger kLog("operator");
-constexpr std::int64_t kPlacementLevel = 19;
 // A consumer's queue locks vanish while it restarts, so the status remembers them.
 constexpr const char* kFixedBecause = "fixedBecause";
 // A confirmation covers one move, and not the sets that are added or removed later.
@@ -56,11 +55,7 @@ void TopicPlacement::read_again() {
   placer_.read(leaders);
 }
 
-void TopicPlacement::read(std::vector<BrokerSet> sets, const Json& cluster) {
-  may_roll_back_ = std::ranges::any_of(array_at(cluster, "/brokerSets"), [](const Json& set) {
-    const std::int64_t level = number_at(set, "/featureLevel").value_or(kPlacementLevel);
-    return level > 1 && level < kPlacementLevel;  // a new set is at 1 for a moment
-  });
+void TopicPlacement::read(std::vector<BrokerSet> sets) {
   sets_ = std::move(sets);
   read_again();
   chosen_.clear();
@@ -100,14 +95,6 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
                                     Choice& choice) {
   const std::string& name = topic.topic_name;
   const auto spec = GANTRY_TRY(SetsSpec::of(resource.spec));
-  if (may_roll_back_ && spec.is_given() && !resource.spec.contains("brokerSet")) {
-    return make_error(
-        ErrorCode::kInvalidArgument,
-        "a rollback would put the topic on all sets: before you use spec.sets or "
-        "spec.brokerSets, finalize the upgrade with `gantry cluster finalize`, or "
-        "with spec.upgrade.finalize of the GantryCluster. Delete this resource before "
-        "a rollback, because the earlier operator ignores both fields");
-  }
   const std::vector<TopicOnSet> sets = sets_of(resource, name);
   const auto free = GANTRY_TRY(free_choice(spec, sets));
   const Names fixed = fixed_choice(sets);
@@ -139,11 +126,6 @@ Result<void> TopicPlacement::choose(const CustomResource& resource,
   if (why.empty()) why = choice.fixed_because;
   if (why.empty() || is_confirmed) {
     const auto found = placer_.why_fixed(name);
-    // An earlier release cannot report this, and no set joins before the upgrade is finalized.
-    if (!found && may_stay && may_roll_back_) {
-      choice.sets = fixed;
-      return {};
-    }
     if (!found && (found.error().code != ErrorCode::kInvalidArgument || !may_stay))
       return std::unexpected(found.error());
     if (found && (found->empty() || is_confirmed)) return {};

@@ -18,8 +18,8 @@ class TopicPlacement {
   TopicPlacement(client::Connections& connections, const Clock& clock)
       : placer_(connections, clock, {.copies_users = false}) {}
 
-  // Begins a pass. `sets` includes the draining ones. `cluster` is the GantryCluster's status.
-  void read(std::vector<BrokerSet> sets, const nlohmann::json& cluster);
+  // Begins a pass. `sets` includes the draining ones.
+  void read(std::vector<BrokerSet> sets);
   void read_again();
   client::TopicPlacer& placer() { return placer_; }
 
@@ -48,7 +48,6 @@ class TopicPlacement {
 
   client::TopicPlacer placer_;
   std::vector<BrokerSet> sets_;
-  bool may_roll_back_ = false;  // to a release whose operator puts every topic on all sets
   std::map<std::string, std::int64_t> queues_;  // by set: current and future writable queues
   std::map<std::string, Names> chosen_;         // by topic, in this pass
   Names moved_;                                 // in this pass

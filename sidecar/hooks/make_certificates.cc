@@ -73,8 +73,7 @@ class Certifier {
   Result<std::string> certify(const std::string& name, const std::vector<std::string>& names) {
     const auto issued = GANTRY_TRY(tls::issue(authority_, names, options_.valid_days));
     auto secret = kube::read_secret(client_, account_.name_space, name);
-    // A Role written for an earlier release may only create Secrets.
-    if (!secret && !secret.error().is_status(kube::kHttpNotFound) && !secret.error().is_status(403))
+    if (!secret && !secret.error().is_status(kube::kHttpNotFound))
       return make_error(ErrorCode::kUnavailable, secret.error().describe());
     if (!secret || !tls::is_key_pair(pair_of(*secret))) {
       if (const std::string other = distrusting(); !other.empty()) {

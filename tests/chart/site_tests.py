@@ -43,17 +43,10 @@ def drill():
     expect(effective("gantry-broker", config["data"]["broker.yaml"])["siteRole"] == "drill", config)
 
 
-@test("site.nameservers-get-the-site-in-a-file-that-may-have-unknown-keys")
+@test("site.nameservers-get-the-site")
 def nameservers():
-    more = r"namesrv.config.unsignedBrokerHosts={a,b},namesrv.config.productEnvName=a\\b,namesrv.config.shards=1"
-    objects = helm.template("--set", WEST, "--set", more)
-    files = helm.select(objects, "ConfigMap", "mq-gantry-namesrv")[0]["data"]
-    (container,) = helm.select(objects, "StatefulSet", "mq-gantry-namesrv")[0]["spec"]["template"]["spec"]["containers"]
-    name = Path(container["args"][1]).name
-    # An older release treats siteName as this one treats the added key.
-    config = effective("gantry-namesrv", files[name] + "keyOfALaterRelease=1\n", file=name)
-    expect(config == {**effective("gantry-namesrv", files["namesrv.yaml"]), "siteName": "west"}, config)
-    expect("siteName" not in files["namesrv.yaml"], files)
+    files = helm.select(helm.template("--set", WEST), "ConfigMap", "mq-gantry-namesrv")[0]["data"]
+    expect(effective("gantry-namesrv", files["namesrv.yaml"])["siteName"] == "west", files)
 
 
 @test("site.generated-administrators-have-different-names")

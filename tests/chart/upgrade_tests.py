@@ -57,20 +57,22 @@ def finalization():
     expect(file not in files(rendered("v1", *managed), SETS[0]), "a rollback would lift the limit of the pods that it replaces")
 
 
-@test("upgrade.older-brokers-never-see-the-key")
+@test("upgrade.the-limit-changes-without-a-restart")
 def key():
     expect(level_file(rendered("v2")) == ("", None), "a limit by default")
-    held, lifted = (rendered("v2", "--set", f"broker.config.maxFeatureLevel={level}") for level in (18, 19))
-    expect(level_file(held)[1] == "18" and "maxFeatureLevel" not in files(held, SETS[0])["broker.yaml"], files(held, SETS[0]))
+    held, lifted = (rendered("v2", "--set", f"broker.config.maxFeatureLevel={level}") for level in (19, 20))
+    expect(level_file(held)[1] == "19" and "maxFeatureLevel" not in files(held, SETS[0])["broker.yaml"], files(held, SETS[0]))
     expect(pod_template(held, SETS[0]) == pod_template(lifted, SETS[0]), "a restart")
-    said = helm.refusal("--set", "managedBy=mq,broker.config.maxFeatureLevel=18")
+    said = helm.refusal("--set", "managedBy=mq,broker.config.maxFeatureLevel=19")
     expect("the cluster operator keeps the feature level" in said, said)
+    said = helm.refusal("--set", "broker.config.maxFeatureLevel=18")
+    expect("raises every broker set to 19" in said, said)
 
 
 @test("upgrade.the-previous-release-knows-every-rendered-key")
 def previous_release():
     """A rollback runs its programs with this chart, and they refuse a key that they do not know."""
-    interface = json.loads((helm.ROOT / "tests/compat/releases/d9c9b18/interface.json").read_text())
+    interface = json.loads((helm.ROOT / "tests/compat/releases/c408a99/interface.json").read_text())
     known = {(words[0], words[-1]) for words in map(str.split, interface["configuration keys"])}
     used = set()
     for options in (

@@ -19,7 +19,6 @@
 #include "protocol/group_topics.h"
 #include "protocol/topic_placement.h"
 #include "state/attribute_rules.h"
-#include "state/level_errors.h"
 #include "state/name_rules.h"
 #include "state/system_topics.h"
 #include "state/topic_rules.h"
@@ -44,25 +43,6 @@ Verdict check_topic_name(const HandlerContext& context, std::string_view topic) 
   return {};
 }
 
-Result<void> check_deduplication(const HandlerContext& context, std::string_view topic) {
-  if (protocol::is_retry_topic(topic) || protocol::is_dlq_topic(topic)) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "retry and dead-letter topics cannot have dedup=true");
-  }
-  const std::int32_t level = context.storage.proposals().feature_level();
-  if (level >= state::kDedupLevel) return {};
-  return make_error(ErrorCode::kUnsupported, Cause::kOldMember,
-                    state::level_too_low("dedup=true", state::kDedupLevel, level));
-}
-
-// An earlier release could neither change the attribute nor return a retired topic to its readers.
-Result<void> check_placement(const HandlerContext& context) {
-  const std::int32_t level = context.storage.proposals().feature_level();
-  if (level >= state::kLineageLevel) return {};
-  return make_error(ErrorCode::kUnsupported,
-                    state::level_too_low("moving a topic", state::kLineageLevel, level));
-}
-
 Result<protocol::TopicConfig> complete(HandlerContext& context, TopicChange change,
                                        Arrival arrival) {
   protocol::TopicConfig& config = change.config;
@@ -83,10 +63,13 @@ Result<protocol::TopicConfig> complete(HandlerContext& context, TopicChange chan
   }
   config.attributes = GANTRY_TRY(state::alter_topic_attributes(
       current != nullptr ? &current->attributes : nullptr, change.attributes));
-  if (config.deduplicates()) GANTRY_TRY(check_deduplication(context, config.topic_name));
+  if (config.deduplicates() &&
+      (protocol::is_retry_topic(config.topic_name) || protocol::is_dlq_topic(config.topic_name))) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "retry and dead-letter topics cannot have dedup=true");
+  }
   // Tools that set the permission on all sets of a cluster must not open one that is not in use.
   const protocol::Placement placement = placement_of(config);
-  if (placement != protocol::Placement::kOpen) GANTRY_TRY(check_placement(context));
   return placed(std::move(config), placement);
 }
 

@@ -61,11 +61,9 @@ std::int32_t FeatureLevel::allowed_by_all() const {
 void FeatureLevel::raise_if_possible() {
   if (raising_ || !storage_.leading()) return;
   const std::int32_t level = allowed_by_all();
-  if (level <= storage_.state().feature_level()) return;
+  if (level <= storage_.proposals().feature_level()) return;
   // Lifting the limit in the file finalizes an upgrade, which waits for the standby.
-  if (!context_.config.max_feature_level_file.empty() &&
-      storage_.state().feature_level() > state::kBaseFeatureLevel && !check_standby_(level))
-    return;
+  if (!context_.config.max_feature_level_file.empty() && !check_standby_(level)) return;
   raising_ = true;
   storage_.proposals().set_feature_level(
       level, lifetime_.guard([this, level](const Result<void>& done) {

@@ -194,6 +194,7 @@ Result<void> RaftPeers::start() {
   hello.client_address = client_address_;
   hello.http_address = http_address_;
   hello.file_bytes = storage_.log().file_bytes();
+  static_assert(raft_transport::kPeerLevelMin == state::kServingLevel);
   hello.feature_level = static_cast<std::uint32_t>(storage_.state().supported_level());
   hello.max_feature_level = config_.max_feature_level;
   hello.log_end = storage_.log().end().v;

@@ -83,7 +83,10 @@ std::optional<NotReady> replication_obstacle(const BrokerContext& context, const
         .reason = reason::kBrokerSetNotFormed};
   }
   const raft::Core& core = replica.core();
-  if (replica.leading()) return {};
+  if (replica.leading()) {
+    if (context.storage.state().feature_level() >= state::kServingLevel) return {};
+    return NotReady{.text = "the feature level is being raised", .reason = reason::kStarting};
+  }
   if (core.given_up()) {
     return NotReady{.text =
                         "this member was given up when its broker set was recovered: stop it, "

@@ -23,7 +23,6 @@ StateComparison::~StateComparison() { context_.storage.remove_listener(this); }
 void StateComparison::compare() {
   storage::StoreView& storage = context_.storage;
   if (!storage.leading() || storage.replica().core().membership().members.size() < 2) return;
-  if (storage.state().feature_level() < state::kCompareStateLevel) return;
   if (storage.state().is_digesting()) return;
   // Each state needs only two compare_state commands: one makes all members hash it, and the next
   // carries the leader's hash. So stop after the second until the state changes.

@@ -11,20 +11,10 @@ constexpr Logger kLog("access");
 FirstUser::FirstUser(BrokerContext& context, access::LiveCredentials user)
     : LifecycleListener(context.lifecycle, Stage::kReplication),
       context_(context),
-      user_(std::move(user)) {
-  context_.storage.add_listener(this);
-}
-
-FirstUser::~FirstUser() {
-  lifetime_.end();
-  context_.storage.remove_listener(this);
-}
-
-void FirstUser::on_leading(Term /*term*/) { make_later(); }
-void FirstUser::on_feature_level(std::int32_t /*level*/) { make_later(); }
+      user_(std::move(user)) {}
 
 // Defers creating the user, because doing it now would re-enter the state machine or the replica.
-void FirstUser::make_later() {
+void FirstUser::on_leading(Term /*term*/) {
   if (user_.empty()) return;
   context_.loop.post(lifetime_.guard([this] { make(); }));
 }
@@ -32,10 +22,7 @@ void FirstUser::make_later() {
 void FirstUser::make() {
   const access::Credentials first = user_.get();
   storage::StoreView& storage = context_.storage;
-  if (!storage.leading() || storage.state().feature_level() < state::kUsersLevel ||
-      storage.state().users().find(first.user) != nullptr) {
-    return;
-  }
+  if (!storage.leading() || storage.state().users().find(first.user) != nullptr) return;
   storage.proposals().change_user(
       {.name = first.user, .password = first.password, .is_super = true, .is_new = true},
       [name = first.user](const Result<void>& made) {

@@ -11,15 +11,12 @@
 
 namespace gantry::broker {
 
-class FirstUser final : private LifecycleListener, private state::StateMachine::Listener {
+class FirstUser final : private LifecycleListener {
  public:
   FirstUser(BrokerContext& context, access::LiveCredentials user);
-  ~FirstUser() override;
 
  private:
   void on_leading(Term term) override;
-  void on_feature_level(std::int32_t level) override;
-  void make_later();
   void make();
 
   BrokerContext& context_;

@@ -13,20 +13,11 @@ namespace {
 
 // Each request brings up to 1 MiB, so this sustains 160 MB/s over a round trip of 200 ms.
 constexpr int kFeedWindow = 32;
-constexpr std::size_t kOutlineEpochsMax = 1000, kPartialBytesMax = 64U << 20;
+constexpr std::size_t kPartialBytesMax = 64U << 20;
 // A request waits for those before it, so silence detects a broken feed instead of its timeout.
 constexpr std::chrono::minutes kFeedRequestTimeout{10};
 constexpr std::int64_t kFeedSilenceUs = 15'000'000;
 constexpr std::int64_t kReopenUs = 200'000, kCompareAgainUs = 1'000'000, kAvoidSourceUs = 5'000'000;
-
-// For a source of an earlier release.
-std::string encode_term_times(std::span<const lineage::TermBegin> terms) {
-  std::string text = ";";
-  for (const lineage::TermBegin& term : terms) {
-    if (term.begun_ms > 0) text += fmt::format("{}:{};", term.start.v, term.begun_ms);
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -85,14 +76,10 @@ void FeedFollower::follow(const SitePeer& source, Consent consent) {
   feed_.id = source.member.id;
   feed_.address = source.address;
   feed_.is_local = source.is_local;
-  const auto epochs = log.epochs().all();
   auto request =
       make_request(protocol::RequestCode::kOpenFeed,
                    protocol::OpenFeedHeader{
-                       log.begin().v, log.end().v,
-                       encode_epochs(epochs.last(std::min(epochs.size(), kOutlineEpochsMax))),
-                       encode_term_times(dated_terms(storage_, TermTime::kStored)),
-                       lineage::encode_terms(dated_terms(storage_, TermTime::kBorn)),
+                       log.begin().v, log.end().v, lineage::encode_terms(dated_terms(storage_)),
                        storage_.state().applied().v,
                        feed_.saved_from || (!fork_ && state_may_differ(source.membership))});
   request.body = storage_.replica().committed_membership().encode();

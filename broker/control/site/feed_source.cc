@@ -22,7 +22,7 @@ std::unexpected<Error> feed_ended() {
 }
 
 // Returns the time of a term's first record, or 0 if that cannot be read.
-std::int64_t read_term_time(const replog::Log& log, LogPosition at, TermTime time) {
+std::int64_t read_term_time(const replog::Log& log, LogPosition at) {
   constexpr std::size_t kTermStartBytesMax = 1024;
   std::string bytes(kTermStartBytesMax, '\0');
   if (at < log.begin() || at >= log.end() || !log.peek(at, bytes)) return 0;
@@ -31,20 +31,16 @@ std::int64_t read_term_time(const replog::Log& log, LogPosition at, TermTime tim
     if (!log.peek(at, bytes)) return 0;
   }
   const auto record = replog::verify_record(bytes, at, log.epochs());
-  if (!record) return 0;
-  return time == TermTime::kBorn ? record->born_timestamp_ms : record->store_timestamp_ms;
+  return record ? record->born_timestamp_ms : 0;
 }
 
 }  // namespace
 
-std::vector<lineage::TermBegin> dated_terms(storage::StoreView& storage, TermTime time) {
+std::vector<lineage::TermBegin> dated_terms(storage::StoreView& storage) {
   constexpr std::size_t kDatedTermsMax = 64;
   std::vector<lineage::TermBegin> terms = storage::known_terms(storage);
-  for (lineage::TermBegin& term : terms) {
-    if (time == TermTime::kStored) term.begun_ms = 0;
-  }
   for (lineage::TermBegin& term : std::span(terms).last(std::min(terms.size(), kDatedTermsMax))) {
-    if (term.begun_ms == 0) term.begun_ms = read_term_time(storage.log(), term.start, time);
+    if (term.begun_ms == 0) term.begun_ms = read_term_time(storage.log(), term.start);
   }
   return terms;
 }
@@ -62,16 +58,14 @@ Result<protocol::OpenedFeed> FeedSource::compare(const protocol::OpenFeedHeader&
   if (role.is_fenced() || own.origin.empty() || storage_.replica().core().given_up())
     return make_error(ErrorCode::kConflict, "this member has no log that a standby may copy");
   const auto theirs = decode_membership(membership);
-  const auto terms = terms_in(header);
+  const auto terms = lineage::decode_terms(header.terms);
   if (!theirs || !terms || header.begin < 0 || header.end < header.begin)
     return make_error(ErrorCode::kInvalidArgument, "the description of the log is malformed");
   if (!theirs->origin.empty() && theirs->origin != own.origin)
     return make_error(ErrorCode::kConflict, "the logs belong to different broker sets");
   if (own.era().rank() < theirs->era().rank())
     return make_error(ErrorCode::kBusy, "the source is behind its follower");
-  const auto ours = lineage::lineage_of(
-      own, dated_terms(storage_, header.terms.empty() ? TermTime::kStored : TermTime::kBorn),
-      role.shared_end());
+  const auto ours = lineage::lineage_of(own, dated_terms(storage_), role.shared_end());
   const bool is_current = !storage_.raft().is_standby() || copied_.is_following;
   // A member that has stopped before its set's first era knows no origin.
   raft::Membership named = *theirs;

@@ -32,10 +32,8 @@ protocol::Command response_with(const Header& header, std::string body) {
   return response;
 }
 
-// Earlier releases compare terms by the store times of their first records.
-enum class TermTime : std::uint8_t { kBorn, kStored };
 // This member's terms. If the state lacks the times of the latest ones, they are read from the log.
-std::vector<lineage::TermBegin> dated_terms(storage::StoreView& storage, TermTime time);
+std::vector<lineage::TermBegin> dated_terms(storage::StoreView& storage);
 
 class FeedSource final : private LifecycleListener {
  public:

@@ -119,9 +119,7 @@ SiteEvent Site::note_left() {
 void Site::name_era() {
   const std::string& site = context_.config.site_name;
   raft::Membership named = now_.store.raft_membership;
-  if (named.era().site == site || storage_.state().feature_level() < state::kSitesLevel ||
-      storage_.is_importing())
-    return;
+  if (named.era().site == site || storage_.is_importing()) return;
   if (named.eras.empty()) {
     named = named.followed_by(
         {.number = 1, .id = replog::make_member_uuid(), .wall_ms = now_.now_ms}, named.members);

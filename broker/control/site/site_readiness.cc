@@ -117,7 +117,7 @@ void SiteReadiness::describe(const SitePicture& now, SitePeer& own) {
 
 void SiteReadiness::record_retention(const SitePicture& now) {
   const state::StateMachine& state = context_.storage.state();
-  if (proposals_ > 0 || state.feature_level() < state::kLineageLevel) return;
+  if (proposals_ > 0) return;
   state::SiteRetention next = retention_in_force(context_, disk_bytes_);
   if (next == state.site_retention() || next.origin.empty()) return;
   // Another member's lower value must not look like a lowering when that member leads.

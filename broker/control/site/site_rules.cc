@@ -71,23 +71,6 @@ Result<void> check_access_parity(const SitePeer& standby, const SitePeer& primar
                                 standby.member.site, primary.member.site));
 }
 
-Result<std::vector<lineage::TermBegin>> terms_in(const protocol::OpenFeedHeader& header) {
-  if (!header.terms.empty()) return lineage::decode_terms(header.terms);
-  const auto epochs = GANTRY_TRY(decode_epochs(header.epochs));
-  std::vector<lineage::TermBegin> terms;
-  const std::string_view times = header.term_starts;
-  for (const raft::Epoch& epoch : epochs) {
-    terms.push_back({epoch.term, epoch.start});
-    const std::string key = fmt::format(";{}:", epoch.start.v);
-    if (const std::size_t at = times.find(key); at != std::string_view::npos) {
-      const std::string_view rest = times.substr(at + key.size());
-      if (!read_decimal(rest.substr(0, rest.find(';')), terms.back().begun_ms))
-        return make_error(ErrorCode::kCorrupt, "the times of the terms are malformed");
-    }
-  }
-  return terms;
-}
-
 Result<LogPosition> common_prefix(const lineage::Lineage& source, const lineage::Lineage& follower,
                                   bool is_current) {
   const lineage::Relation relation = lineage::relate(source, follower);

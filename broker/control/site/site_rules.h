@@ -35,9 +35,6 @@ Result<void> check_same_set(const SitePeer& own, const SitePeer& other);
 // Fails if clients could do more at `standby` than at `primary`.
 Result<void> check_access_parity(const SitePeer& standby, const SitePeer& primary);
 
-// The terms of a follower's log, from the request of any release.
-Result<std::vector<lineage::TermBegin>> terms_in(const protocol::OpenFeedHeader& header);
-
 // Returns the position below which both logs are equal. If that is before the follower's end, the
 // follower has records that the source will never have. Fails with kBusy if the source is behind.
 // The source `is_current` if it is the primary, or is being copied from that right now.

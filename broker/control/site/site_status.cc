@@ -105,8 +105,7 @@ std::string Site::link_problem() const {
     if (cause_in(leading->member.problem) == Cause::kDamagedLog)
       return fmt::format("this site cannot copy past corrupt records at site {}", site);
     return leading->membership.origin.empty()
-               ? fmt::format("site {} has not reached feature level {} yet", site,
-                             state::kSitesLevel)
+               ? fmt::format("site {} has not begun its first era yet", site)
                : storage_.log_repair().problem();
   }
   if (!other->member.is_standby()) return fmt::format("site {} has no leader", site);

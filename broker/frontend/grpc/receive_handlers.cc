@@ -267,8 +267,7 @@ std::expected<void, Refusal> pop(Service& service, const CallPtr& call,
   const wire::Filter& filter = of_lites ? wire::Filter::default_instance() : request.filter();
   Asked asked{
       topic, request.queue().topic().name_space(), {}, invisible_ms, retries_max_of(*group)};
-  asked.receipts_expire = !request.auto_renew() && context.storage.proposals().feature_level() >=
-                                                       state::kExpiringReceiptsLevel;
+  asked.receipts_expire = !request.auto_renew();
   if (filter.type() != wire::SQL) asked.expression = filter.expression();
   auto take =
       service.guard([&service, call, asked = std::move(asked)](const PopResponse& popped) mutable {

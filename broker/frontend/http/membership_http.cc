@@ -209,14 +209,12 @@ void MembershipHttp::mount_maintenance(http::HttpServer& server) {
     return maintenance_json(s.context, s.maintenance);
   };
   server.get("/v1/maintenance", [this, state](const http::Request&) { return ask(state); });
-  const auto begin = [this, state](const http::Request&) {
+  server.put("/v1/maintenance", [this, state](const http::Request&) {
     return ask([state](ReplicationSources& s) {
       s.maintenance.begin();
       return state(s);
     });
-  };
-  server.put("/v1/maintenance", begin);
-  server.post("/v1/maintenance", begin);
+  });
   server.del("/v1/maintenance", [this, state](const http::Request&) {
     return ask([state](ReplicationSources& s) {
       s.maintenance.end();

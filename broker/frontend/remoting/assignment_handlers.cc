@@ -18,7 +18,6 @@
 #include "protocol/name_server_headers.h"
 #include "protocol/query_assignment.h"
 #include "protocol/route_data.h"
-#include "state/level_errors.h"
 
 namespace gantry::broker {
 namespace {
@@ -150,13 +149,6 @@ void on_set_mode(RemotingContext& context, Exchange& exchange) {
                           fmt::format("topic[{}] not exist", mode->topic));
   }
   if (auto ok = check_direct_consumer(*queue); !ok) return reply(exchange, ok.error());
-  if ((queue->is_linked() || protocol::has_light_prefix(mode->consumer_group)) &&
-      context.storage.proposals().feature_level() < state::kLightModesLevel) {
-    return exchange.reply(
-        ResponseCode::kSystemError, Cause::kOldMember,
-        state::level_too_low("the mode of a light message queue", state::kLightModesLevel,
-                             context.storage.proposals().feature_level()));
-  }
   if (context.storage.proposals().find_group(mode->consumer_group) == nullptr) {
     const auto admitted = context.storage.proposals().admit_request_mode();
     if (!admitted) return reply(exchange, refusal_of(admitted.error()));

@@ -16,7 +16,6 @@ using protocol::ResponseCode;
 
 Result<QueuesOfClient> read_queues(const Exchange& exchange) {
   auto body = GANTRY_TRY(protocol::LockBatchRequest::from_json(exchange.request().body));
-  // Earlier releases cannot load a snapshot in which a lock has an empty client id.
   if (body.client_id.empty()) return make_error(ErrorCode::kInvalidArgument, "clientId is empty");
   return QueuesOfClient{std::move(body.consumer_group), std::move(body.client_id),
                         std::move(body.mq_set)};

@@ -94,12 +94,8 @@ GroupSubscriptions SubscriptionReplicator::wanted(std::string_view name,
         out.topics.emplace(topic, data);
     }
   }
-  if (machine_.feature_level() >= state::kGroupStartsLevel) put_starts(out, known, online);
+  put_starts(out, known, online);
   return out;
-}
-
-bool SubscriptionReplicator::may_write() const {
-  return proposals_.leading() && machine_.feature_level() >= state::kSubscriptionsLevel;
 }
 
 // Whether the group's subscriptions can be replicated again: kIntervalMs has passed since the last
@@ -118,12 +114,13 @@ void SubscriptionReplicator::note(const std::string& name, const ConsumerGroup& 
   Pace& pace = groups_[name];
   pace.waits = true;
   if (heard == Heard::kAll) pace.heard = heard;
-  if (may_write() && is_due(pace)) write(name, online, pace);
+  if (proposals_.leading() && is_due(pace)) write(name, online, pace);
 }
 
 void SubscriptionReplicator::flush(const std::string& name, const ConsumerGroup& online) {
   const auto pace = groups_.find(name);
-  if (pace != groups_.end() && pace->second.waits && may_write()) write(name, online, pace->second);
+  if (pace != groups_.end() && pace->second.waits && proposals_.leading())
+    write(name, online, pace->second);
 }
 
 void SubscriptionReplicator::write(const std::string& name, const ConsumerGroup& online,

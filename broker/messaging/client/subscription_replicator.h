@@ -82,7 +82,6 @@ class SubscriptionReplicator {
   // Returns the subscriptions to replicate for a group. `known` is the replicated entry, or null.
   state::GroupSubscriptions wanted(std::string_view name, const state::GroupSubscriptions* known,
                                    const ConsumerGroup& online, Heard heard) const;
-  bool may_write() const;
   bool is_due(const Pace& pace) const;
   void write(const std::string& name, const ConsumerGroup& online, Pace& pace);
 

@@ -40,8 +40,7 @@ void DeliveryRecorder::on_started() {
   unreported_start_ms_ = context_.clock.wall_ms();
   timer_ = context_.loop.every(std::chrono::seconds(1), [this] {
     if (!context_.storage.accepting()) return;
-    if (is_possible() && (context_.config.message_history || topics_turned_on_ > 0))
-      create_topics();
+    if (context_.config.message_history || topics_turned_on_ > 0) create_topics();
     flush([this](const HistoryBatch& batch, WhenStored done) { store(batch, std::move(done)); });
   });
 }
@@ -86,12 +85,7 @@ void DeliveryRecorder::on_reload() {
     read_attribute(topic->topic_name);
 }
 
-bool DeliveryRecorder::is_possible() const {
-  return context_.storage.state().feature_level() >= state::kMessageHistoryLevel;
-}
-
 bool DeliveryRecorder::records(std::string_view queue) const {
-  if (!is_possible()) return false;
   if (overrides_.empty()) return context_.config.message_history;
   const auto lite = protocol::split_lite_queue(queue);
   const auto found = overrides_.find(lite ? lite->topic : queue);
@@ -256,7 +250,7 @@ bool DeliveryRecorder::create_topics() {
 }
 
 void DeliveryRecorder::store(const HistoryBatch& batch, WhenStored done) {
-  if (!context_.storage.accepting() || !is_possible() || !create_topics()) return done(false);
+  if (!context_.storage.accepting() || !create_topics()) return done(false);
   const std::string body = batch.encode();
   std::string properties;
   protocol::append_property(properties, protocol::property::kKeys, batch.keys());

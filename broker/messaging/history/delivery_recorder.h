@@ -78,7 +78,6 @@ class DeliveryRecorder final : private LifecycleListener, private state::StateMa
   void on_topics_changed(std::span<const std::string> names) override;
   void on_reload() override;
 
-  bool is_possible() const;
   bool marks_gaps() const;
   void read_attribute(std::string_view topic);
   std::uint32_t find_source(const Rows& rows);

@@ -22,10 +22,7 @@ LightQueueSweep::LightQueueSweep(MessagingContext& context)
 
 void LightQueueSweep::step() {
   const state::StateMachine& state = context_.storage.state();
-  if (!context_.storage.leading() || !state.tier().is_enabled() ||
-      state.feature_level() < state::kLightSourcesLevel) {
-    return;
-  }
+  if (!context_.storage.leading() || !state.tier().is_enabled()) return;
   for (int budget = kSweepBudget; budget > 0 && !is_fetching_; budget -= kSweepReadCost) {
     if (!reading_ && !begin_next(budget)) return;
     if (!read_on(*reading_)) reading_.reset();

@@ -176,7 +176,7 @@ std::vector<protocol::SiteDifference> compare_settings(const SiteSettings& prima
                                                        const SiteSettings& standby,
                                                        bool is_tiered) {
   std::vector<protocol::SiteDifference> differences;
-  if (primary.empty() || standby.empty()) return differences;  // an earlier release sends none
+  if (primary.empty() || standby.empty()) return differences;  // not reported yet
   for (const SiteSetting& setting : kSiteSettings) {
     const auto ours = standby.find(setting.key);
     const std::int64_t wanted = value_of(primary, setting.key);

@@ -65,8 +65,7 @@ void DeadLetterMover::relocate(LogPosition limit, std::move_only_function<void()
 
 void DeadLetterMover::move_next() {
   while (next_ < queues_.size() && !needs_log_before(queues_[next_], limit_)) ++next_;
-  if (next_ == queues_.size() || !context_.storage.accepting() ||
-      context_.storage.state().feature_level() < state::kTieringLevel)
+  if (next_ == queues_.size() || !context_.storage.accepting())
     return std::exchange(done_, nullptr)();
   const auto go_on = [this](std::size_t bytes) {
     pause_ = context_.loop.after(pause_after(bytes), [this] { move_next(); });

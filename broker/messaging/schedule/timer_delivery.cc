@@ -259,12 +259,8 @@ std::optional<TimerDelivery::Wait> TimerDelivery::deliver(const protocol::Record
 // Returns the time left until the timer is due by the wall clock. Returns 0 if it is due, or cannot
 // be postponed.
 std::int64_t TimerDelivery::too_early_ms(const protocol::RecordView& stored) const {
-  storage::StoreView& storage = context_.storage;
-  if (storage.proposals().feature_level() < state::kPostponedTimersLevel ||
-      !has_capacity_for_notes(stored.properties)) {
-    return 0;
-  }
-  return ms_until_time_of_day(stored.properties, storage.log().store_clock());
+  if (!has_capacity_for_notes(stored.properties)) return 0;
+  return ms_until_time_of_day(stored.properties, context_.storage.log().store_clock());
 }
 
 Result<void> TimerDelivery::send_to_topic(const protocol::RecordView& stored,

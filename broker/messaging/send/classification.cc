@@ -12,21 +12,12 @@
 #include "protocol/lite.h"
 #include "protocol/resent_mark.h"
 #include "state/commands.h"
-#include "state/level_errors.h"
 #include "state/name_rules.h"
 
 namespace gantry::broker {
 namespace {
 
 using protocol::ResponseCode;
-
-Verdict check_level(const MessagingContext& context, std::int32_t needed,
-                    std::string_view feature) {
-  const std::int32_t level = context.storage.proposals().feature_level();
-  if (level >= needed) return {};
-  return refuse(ResponseCode::kSystemError, Cause::kOldMember,
-                state::level_too_low(feature, needed, level));
-}
 
 // If a send-back fails, a push consumer sends the retry to any broker set. POP and gRPC consumers
 // never come to a set that lacks their topic, so a retry there would be stranded if the group
@@ -200,7 +191,6 @@ Verdict SendPlanner::admit_half() const {
                   fmt::format("the broker[{}] sending transaction message is forbidden",
                               context_.config.broker_ip1));
   }
-  GANTRY_TRY(check_level(context_, state::kTransactionsLevel, "a transactional message"));
   const std::size_t open = context_.storage.state().transactions().all().size();
   if (!transaction_pressure_limit_.has_capacity(open_transactions_max_, open)) {
     return refuse(ResponseCode::kSystemBusy, Cause::kTooManyTransactions,
@@ -216,7 +206,6 @@ Verdict SendPlanner::admit_lite(std::string_view topic, std::string_view lite) c
         fmt::format("__LITE_TOPIC '{}': 1 to {} letters, digits, '-' and '_' are expected",
                     lite.substr(0, 200), protocol::kLiteNameBytesMax));
   }
-  GANTRY_TRY(check_level(context_, state::kLiteLevel, "a lite topic"));
   const state::LiteTable& lites = context_.storage.state().lites();
   if (lite_pressure_limit_.has_capacity(lites_max_, lites.size()) ||
       lites.find(topic, lite) != nullptr)
@@ -236,8 +225,6 @@ std::expected<std::string, Refusal> SendPlanner::light_queues_of(
                   fmt::format("INNER_MULTI_DISPATCH names more than {} queues",
                               protocol::kLightQueuesPerMessageMax));
   }
-  if (!names.empty())
-    GANTRY_TRY(check_level(context_, state::kLightQueuesLevel, "a light message queue"));
   const state::LiteTable& lites = context_.storage.state().lites();
   std::string list;
   for (const std::string_view name : names) {
@@ -282,7 +269,6 @@ std::expected<std::int64_t, Refusal> SendPlanner::timer_out_ms(const TimerProper
                                : std::min(log.store_clock().time_of_day_ms(), log.store_time_ms());
   const auto wait = wait_ms(context_.config, timer, now_ms);
   if (!wait || *wait == 0) return wait;
-  GANTRY_TRY(check_level(context_, state::kTimersLevel, "a message with a delivery time"));
   return timers_.out_ms_at(passed_ms + *wait);
 }
 

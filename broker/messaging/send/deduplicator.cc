@@ -57,10 +57,8 @@ bool is_same_message(const protocol::RecordView& record, const protocol::BatchIt
   protocol::for_each_property(
       record.properties,
       [&](std::string_view name, std::string_view value) { stored.emplace(name, value); });
-  const auto has_digest = [&](std::uint64_t value) {
-    return stored.contains({protocol::property::kDigest, storage::DigestText(value).view()});
-  };
-  if (!has_digest(digest.value) && !has_digest(digest.of_everything)) return false;
+  if (!stored.contains({protocol::property::kDigest, storage::DigestText(digest.value).view()}))
+    return false;
   if (!digest.idempotency_key.empty()) {
     return stored.contains({protocol::property::kIdempotencyKey, digest.idempotency_key});
   }
@@ -97,7 +95,6 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
   namespace property = protocol::property;
   // The hashes of the properties are summed, because the Go client writes properties in any order.
   std::uint64_t properties = 0;
-  std::uint64_t ignored_properties = 0;
   std::string_view ignored;
   // Skip the lookup if `dedup` is the topic's only attribute.
   if (topic.attributes.size() > 1) {
@@ -109,8 +106,8 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
   protocol::for_each_property(
       message.properties, [&](std::string_view name, std::string_view value) {
         if (value.empty()) return;
-        (is_ignored_property(name, ignored) ? ignored_properties : properties) +=
-            digest_of_text({name.data(), value.data() + value.size()});
+        if (!is_ignored_property(name, ignored))
+          properties += digest_of_text({name.data(), value.data() + value.size()});
         if (name == property::kUniqKey) has_id = true;
         if (name == property::kIdempotencyKey) key = value;
         if (name == property::kTranMsg) is_transactional = is_true(value);
@@ -131,10 +128,7 @@ std::optional<MessageDigest> MessageDigest::of(const protocol::TopicConfig& topi
   if (!has_id) return std::nullopt;
   const std::uint64_t content =
       std::uint64_t{crc32(message.body)} << 32U | static_cast<std::uint32_t>(message.flag);
-  return MessageDigest{digest_with(digest_with(of_topic, properties), content),
-                       {},
-                       digest_with(digest_with(of_topic, properties + ignored_properties), content),
-                       ignored};
+  return MessageDigest{digest_with(digest_with(of_topic, properties), content), {}, ignored};
 }
 
 void MessageDigest::append_to(std::string& properties) const {
@@ -161,13 +155,7 @@ void Deduplicator::prefetch(const MessageDigest& digest) const {
 }
 
 bool Deduplicator::has_candidates(const MessageDigest& digest) {
-  auto& window = writer_.dedup().window();
-  window.find(digest.value, candidates_);
-  if (digest.of_everything != digest.value) {
-    std::vector<LogPosition> more;
-    window.find(digest.of_everything, more);
-    candidates_.insert(candidates_.end(), more.begin(), more.end());
-  }
+  writer_.dedup().window().find(digest.value, candidates_);
   return !candidates_.empty();
 }
 

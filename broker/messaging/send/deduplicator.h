@@ -23,9 +23,7 @@ namespace gantry::broker {
 struct MessageDigest {
   std::uint64_t value = 0;
   std::string_view idempotency_key;  // if set, it alone identifies the message
-  // A hash that also covers the `ignored` properties. Earlier releases stored this one in records.
-  std::uint64_t of_everything = value;
-  std::string_view ignored{};  // the property names in the topic's dedup.ignore attribute
+  std::string_view ignored{};        // the property names in the topic's dedup.ignore attribute
 
   // Returns nullopt if the client has given the message no id.
   static std::optional<MessageDigest> of(const protocol::TopicConfig& topic,

@@ -158,10 +158,7 @@ bool Offloader::update_catalog() {
 bool Offloader::enable() {
   storage::StoreView& storage = context_.storage;
   const state::StateMachine& state = storage.state();
-  if (state.feature_level() < state::kTieringLevel || storage.is_importing() ||
-      !state.topics().knows_all_begins()) {
-    return false;
-  }
+  if (storage.is_importing() || !state.topics().knows_all_begins()) return false;
   const LogPosition begin = storage.log().begin();
   state::TopicStarts starts;
   std::size_t queues = 0;

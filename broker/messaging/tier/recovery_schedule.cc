@@ -90,13 +90,11 @@ LogPosition RecoverySchedule::dedup_begin() const {
   return oldest == nullptr ? context_.storage.log().committed() : oldest->position;
 }
 
-// Returns the log range for the next recovery point. Before feature level kRelocationLevel, this is
-// the whole local log, as older releases expect.
+// Returns the log range for the next recovery point.
 RecoverySchedule::Writer::Range RecoverySchedule::range() {
   const state::StateMachine& state = context_.storage.state();
   const replog::Log& log = context_.storage.log();
   const LogPosition local = std::max(log.begin(), state.trim_position()), end = log.committed();
-  if (state.feature_level() < state::kRelocationLevel) return {local, local, end};
   const LogPosition begin = std::max(local, log.files().file_start(state.tier().offloaded_end()));
   const LogPosition pending =
       std::min(pending_begin_.find(context_.storage.queues(), context_.storage.state(),

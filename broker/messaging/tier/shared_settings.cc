@@ -42,10 +42,7 @@ std::optional<state::TierSettings> SharedSettings::effective() const {
 
 void SharedSettings::replicate() {
   const state::StateMachine& state = context_.storage.state();
-  if (is_proposing_ || !context_.storage.accepting() || !state.tier().is_enabled() ||
-      state.feature_level() < state::kTierSettingsLevel) {
-    return;
-  }
+  if (is_proposing_ || !context_.storage.accepting() || !state.tier().is_enabled()) return;
   auto settings = effective();
   if (settings && state.feature_level() < state::kSafeDefaultsLevel) settings->keeps_unread = false;
   if (!settings || settings == state.tier().settings()) return;

@@ -40,10 +40,7 @@ void TopicExpiry::on_stopping() {
 }
 
 void TopicExpiry::run() {
-  if (!context_.storage.leading() || !has_topic_retention(context_) ||
-      context_.storage.state().feature_level() < state::kTieringLevel) {
-    return;
-  }
+  if (!context_.storage.leading() || !has_topic_retention(context_)) return;
   const bool is_tiered = context_.storage.state().tier().is_enabled();
   next_round_us_ = context_.clock.steady_us() +
                    (is_tiered ? kOffloadedExpiryPeriod : kLocalExpiryPeriod).count();

@@ -114,7 +114,6 @@ void CheckService::relocate_from(LogPosition from, LogPosition limit,
        it != open.end() && it->first < limit && slice.size() < kSliceMax; ++it) {
     if (ender_.find(it->first) != nullptr) slice.push_back({it->first, CheckVerdict::kLeave, {}});
   }
-  if (context_.storage.state().feature_level() < state::kRelocationLevel) return done();
   if (slice.empty()) {
     const replog::Log& log = context_.storage.log();
     if (!context_.storage.leading() || log.committed() == log.end()) return done();

@@ -264,7 +264,6 @@ spec:
                     sets: {type: integer, minimum: 1, maximum: 64, description: Number of broker sets. A topic's queues are spread across them.}
                     dropSets: {type: array, description: 'Broker sets beyond `broker.sets` to remove without draining, such as `broker-1`. Their unconsumed messages become unavailable.', items: {type: string}}
                     replicas: {type: integer, enum: [1, 3, 5], description: Members per broker set.}
-                    shrinkTo: {x-kubernetes-preserve-unknown-fields: true, description: Ignored. Accepted for compatibility.}
                     memberSecret:
                       type: object
                       description: Shared secret that authenticates the members of a broker set to each other.

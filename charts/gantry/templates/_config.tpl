@@ -73,6 +73,7 @@ with what only an empty store looks at.
 {{- if .Values.external.enabled -}}
 {{- $_ := set $own "externalListenPort" (include "gantry.port.namesrvExternal" .) -}}
 {{- end -}}
+{{- with .Values.site.name }}{{ $_ := set $own "siteName" . }}{{ end -}}
 {{- /* Without a cluster, the chart cannot refuse to enforce security while brokers without credentials still run. */ -}}
 {{- if and (include "gantry.security.enforced" .) (not (include "gantry.seesCluster" .)) -}}
 {{- $hosts := list -}}

@@ -17,19 +17,6 @@
 {{- toJson $config -}}
 {{- end -}}
 
-{{/*
-namesrv.conf: namesrv.yaml and siteName, as properties. Older NameServers do not know that key. They
-ignore it in this syntax, but do not start with it in YAML or on the command line.
-*/}}
-{{- define "gantry.site.namesrvProperties" -}}
-{{- $lines := list -}}
-{{- range $key, $value := set (include "gantry.namesrv.config" . | fromYaml) "siteName" .Values.site.name -}}
-{{- $text := kindIs "slice" $value | ternary (join ";" $value) $value -}}
-{{- $lines = append $lines (printf "%s=%s" $key ($text | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r")) -}}
-{{- end -}}
-{{- join "\n" $lines -}}
-{{- end -}}
-
 {{/* The name of a generated administrator. A standby copies the primary's user `admin`, which has another password. */}}
 {{- define "gantry.site.administrator" -}}
 admin{{ if ne .Values.site.role "primary" }}-{{ .Values.site.name }}{{ end }}

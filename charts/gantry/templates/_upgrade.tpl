@@ -1,6 +1,6 @@
 {{/*
 What keeps an upgrade reversible (docs/internals/adr/0058-an-upgrade-can-be-undone.md). The limit of the feature level is a file that an
-environment variable names: older brokers would refuse a key or a flag, and a file can change without a restart.
+environment variable names: a file can change without a restart.
 */}}
 
 {{- define "gantry.upgrade.version" -}}
@@ -31,5 +31,9 @@ max-feature-level-{{ include "gantry.upgrade.version" . | sha256sum | trunc 12 }
 {{- define "gantry.validate.upgrade" -}}
 {{- if and .Values.managedBy (hasKey .Values.broker.config "maxFeatureLevel") -}}
 {{- include "gantry.refuse" "broker.config.maxFeatureLevel: the cluster operator keeps the feature level until it finalizes an upgrade; remove the key" -}}
+{{- end -}}
+{{- $level := int .Values.broker.config.maxFeatureLevel -}}
+{{- if and (gt $level 0) (lt $level 19) -}}
+{{- include "gantry.refuse" "broker.config.maxFeatureLevel: this release raises every broker set to 19; write that level" -}}
 {{- end -}}
 {{- end -}}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if include "gantry.tls.served" . }}
 {{- $values := .Values.security.tls }}
 {{- $certificates := include "gantry.tls.certificates" . | fromJson }}

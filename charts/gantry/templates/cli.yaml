@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 # What `kubectl gantry` needs to run the command line tool in a pod.
 apiVersion: v1
 kind: ConfigMap

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.rbac.create (not .Values.operator.enabled) (not .Values.managedBy) }}
 # Replaces outdated pods that cannot start, as the operator would. A set with such pods may have no leader whose sidecar could.
 {{ include "gantry.hook" (dict "root" . "name" "pods-hook" "when" "post-upgrade,post-rollback"

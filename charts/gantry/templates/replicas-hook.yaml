@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $scaled := list }}
 {{- if semverCompare ">=4.0.0-0" .Capabilities.HelmVersion.Version }}
 {{- range $kind := list "StatefulSet" "Deployment" }}

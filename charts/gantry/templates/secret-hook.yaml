@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $names := list }}
 {{- if include "gantry.console.tokenIsMade" . }}
 {{- $names = list "--name" (include "gantry.console.secret" .) }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and (include "gantry.security.enabled" .) (not .Values.security.existingSecret) }}
 # Makes the users' Secret, as secret-hook.yaml does for that of the members.
 {{ include "gantry.hook" (dict "root" . "name" "access-hook" "when" "pre-install,pre-upgrade"

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $growing := include "gantry.growing" . | fromJsonArray }}
 {{- if $growing }}
 {{- $names := list }}

@@ -49,10 +49,6 @@ tests:
     asserts:
       - notFailedTemplate: {}
       - equal: {path: spec.replicas, value: 1}
-  - it: a confirmation that earlier charts asked for
-    set: {broker.replicas: 1, broker.shrinkTo: 3}
-    asserts:
-      - notFailedTemplate: {}
   - it: fewer members without sidecars, which would leave a set without a majority
     set: {broker.replicas: 1, sidecar.enabled: false}
     asserts:

@@ -34,7 +34,6 @@ export class Plots {
   // `titles` has the title for each field of a point. `subject` names a topic or a group, or nothing for the cluster.
   constructor(titles, subject = {}) {
     this.titles = titles;
-    // Older brokers keep no samples, so their plots start empty.
     this.trends = occasionally(10_000, () => ask('trends', subject));
     this.live = [];
   }

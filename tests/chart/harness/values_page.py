@@ -74,8 +74,8 @@ def paths_of(values, schema, path=()):
             yield (*path, key)
 
 
-# Left to the user's cluster or to charts around this one, or of earlier charts: there is no default to write down.
-WITHOUT_DEFAULT = {("global",), ("broker", "shrinkTo")}
+# Left to the user's cluster or to charts around this one: there is no default to write down.
+WITHOUT_DEFAULT = {("global",)}
 
 
 def differences():

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $values := .Values.backup }}
 {{- with $place := include "gantry.backup.place" $values }}
 {{- $name := include "gantry.backup.name" $ }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if include "gantry.restore.pending" . }}
 {{- $volume := .Values.broker.persistence }}
 {{- range $set := until (int .Values.broker.sets) }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 # The endpoint of gRPC clients. Any member of any set serves them, so a client whose broker has gone finds another one
 # at once, also during an election.
 apiVersion: v1

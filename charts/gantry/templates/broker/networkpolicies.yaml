@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "gantry.network.pods" (include "gantry.selectorLabels" .) | fromJsonArray }}
 {{- $forClients := list (include "gantry.port.remoting" .) (include "gantry.port.fast" .) (include "gantry.port.grpc" .) }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.broker.pdb.enabled (gt (int .Values.broker.replicas) 1) }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}
 {{- $ctx := dict "root" $ "set" (int $set) }}

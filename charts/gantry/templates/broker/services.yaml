@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}
 {{- $ctx := dict "root" $ "set" (int $set) }}
 ---

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $values := .Values.broker }}
 {{- include "gantry.validate.shrink" . }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}

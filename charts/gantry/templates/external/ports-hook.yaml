@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $services := include "gantry.external.unpaired" . | fromJsonArray }}
 {{- if and $services .Values.rbac.create }}
 # Clients that use the VIP channel dial the node port two below the one in the route. Whoever may change a Service can

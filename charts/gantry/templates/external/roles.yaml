@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $services := include "gantry.external.lookedAt" . | fromJsonArray }}
 {{- if and $services .Values.rbac.create }}
 {{- $name := printf "%s-external" (include "gantry.fullname" .) }}

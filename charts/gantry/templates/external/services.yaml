@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.external.enabled }}
 {{- $external := .Values.external }}
 {{- range $set := include "gantry.sets" . | fromJsonArray }}

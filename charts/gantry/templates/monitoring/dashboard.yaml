@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- with .Values.monitoring.dashboard }}
 {{- if .enabled }}
 {{- if and $.Values.managedBy .namespace (ne .namespace $.Release.Namespace) }}

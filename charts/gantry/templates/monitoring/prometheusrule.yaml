@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- $rule := .Values.monitoring.prometheusRule }}
 {{- if $rule.enabled }}
 {{- if not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule") }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
 {{- if not ($.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/ServiceMonitor") }}

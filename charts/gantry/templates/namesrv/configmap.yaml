@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- include "gantry.validate" . -}}
 {{- if .Values.namesrv.enabled }}
 apiVersion: v1
@@ -11,9 +10,4 @@ metadata:
 data:
   namesrv.yaml: |
     {{- include "gantry.namesrv.config" . | nindent 4 }}
-  {{- if .Values.site.name }}
-  {{- /* namesrv.yaml stays, for pods that were created without this file. */}}
-  namesrv.conf: |
-    {{- include "gantry.site.namesrvProperties" . | nindent 4 }}
-  {{- end }}
 {{- end }}

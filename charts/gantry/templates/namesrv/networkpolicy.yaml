@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.namesrv.enabled }}
 {{- $release := include "gantry.network.pods" (include "gantry.selectorLabels" .) | fromJsonArray }}
 {{- $remoting := include "gantry.port.namesrv" . }}

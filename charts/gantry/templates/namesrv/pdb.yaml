@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.namesrv.enabled .Values.namesrv.pdb.enabled (gt (int .Values.namesrv.replicas) 1) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.namesrv.enabled }}
 # One name for each NameServer, also while it is not ready: brokers register at every one.
 apiVersion: v1

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.namesrv.enabled }}
 {{- $values := .Values.namesrv }}
 {{- include "gantry.validate.volumes" (dict "root" . "name" (include "gantry.namesrv.name" .) "what" "namesrv.persistence" "persistence" $values.persistence "claim" "data" "instead" (printf "delete StatefulSet %s, and its claims data-%s-N with the key-value table if there are any, and upgrade again" (include "gantry.namesrv.name" .) (include "gantry.namesrv.name" .))) }}
@@ -44,7 +43,7 @@ spec:
         - name: namesrv
           image: {{ include "gantry.image" (dict "root" . "image" $values.image) }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [-c, /etc/gantry/namesrv.{{ if .Values.site.name }}conf{{ else }}yaml{{ end }}]
+          args: [-c, /etc/gantry/namesrv.yaml]
           {{- with $values.extraEnv }}
           env:
             {{- toYaml . | nindent 12 }}

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.operator.enabled }}
 # A GantryCluster without a spec belongs to it, and so goes with the release.
 apiVersion: v1

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if include "gantry.console.runs" . }}
 apiVersion: v1
 kind: Service

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.autoscaling }}
 {{- if not .Values.operator.enabled }}
 {{- include "gantry.refuse" "autoscaling: requires the operator; set operator.enabled=true" }}

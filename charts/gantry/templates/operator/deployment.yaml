@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.operator.enabled }}
 {{- $values := .Values.operator }}
 apiVersion: apps/v1

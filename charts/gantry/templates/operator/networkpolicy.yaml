@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.operator.enabled }}
 {{- $release := include "gantry.network.pods" (include "gantry.selectorLabels" .) | fromJsonArray }}
 {{- $http := list (include "gantry.port.operatorHttp" .) }}

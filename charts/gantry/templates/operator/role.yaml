@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.operator.enabled .Values.rbac.create }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

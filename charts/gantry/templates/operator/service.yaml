@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.operator.enabled }}
 # What Prometheus finds the operator by, and KEDA its scaler: every operator knows the lag, also one that does not act.
 apiVersion: v1

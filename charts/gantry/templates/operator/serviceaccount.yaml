@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.operator.enabled .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount

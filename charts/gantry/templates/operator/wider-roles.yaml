@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.allowedNamespaces (not .Values.operator.enabled) }}
 {{- include "gantry.refuse" "allowedNamespaces: requires the operator; set operator.enabled=true" }}
 {{- end }}

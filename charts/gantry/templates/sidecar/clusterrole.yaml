@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.sidecar.freeLostVolumes .Values.rbac.create (not .Values.managedBy) }}
 {{- $name := printf "%s-%s-lost-volumes" .Release.Namespace (include "gantry.fullname" .) }}
 # The leader's sidecar checks that the node of a volume is gone, and keeps the volume before it deletes the claim.

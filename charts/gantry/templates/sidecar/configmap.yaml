@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.sidecar.enabled }}
 apiVersion: v1
 kind: ConfigMap

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if and .Values.sidecar.enabled .Values.rbac.create }}
 # Each sidecar labels its own pod and posts Events about it; that of a leader looks after the pods of its broker set. The
 # Role names the objects of this release, no others, and as many pods as a set may ever have, so that pods that are added

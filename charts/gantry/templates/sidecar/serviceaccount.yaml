@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount

@@ -1,4 +1,3 @@
-{{- include "gantry.values.complete" . -}}
 {{- /* Applied with kubectl, the Pod would run at once, and could not be changed by the next apply. */}}
 {{- if and .Values.tests.enabled (include "gantry.seesCluster" .) }}
 # helm test: what a client does first. Sends through the NameServers' Service to the leader of every
