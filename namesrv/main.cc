@@ -18,8 +18,7 @@ namespace {
 using gantry::config::NamesrvConfig;
 
 bool has_secrets(const std::string& file) {
-  const auto text = gantry::io::read_file(gantry::io::posix_file_system(), file);
-  const auto entries = gantry::config::parse_entries(file, text.value_or(""));
+  const auto entries = gantry::config::load_entries(file);
   return entries && std::ranges::any_of(gantry::config::namesrv_options(), [&](const auto& option) {
            return option.secret &&
                   std::ranges::count(*entries, option.key, &gantry::config::Entry::key) > 0;

@@ -68,7 +68,6 @@ target_compile_definitions(gantry_operator_app PRIVATE GANTRY_VERSION="${PROJECT
 
 gantry_executable(NAME gantry-operator SRCS main.cc DEPS operator_app process)
 
-find_package(ZLIB REQUIRED)
 gantry_library(NAME cluster_operator_app
   SRCS
     clusters/app.cc
@@ -93,12 +92,11 @@ gantry_library(NAME cluster_operator_app
     clusters/secret_reconciler.cc
     clusters/security_step.cc
     clusters/spec_checks.cc
-    clusters/subprocess.cc
     clusters/uninstall.cc
     clusters/unserved.cc
     clusters/upgrade_plan.cc
-  DEPS base errors logging json metrics config http kube protocol secrets tls operator_resource
-  LINK Threads::Threads yaml-cpp ZLIB::ZLIB)
+  DEPS base errors logging json metrics config http kube process protocol secrets tls operator_resource
+  LINK Threads::Threads yaml-cpp)
 target_compile_definitions(gantry_cluster_operator_app PRIVATE GANTRY_VERSION="${PROJECT_VERSION}")
 
 gantry_executable(NAME gantry-cluster-operator SRCS clusters/main.cc DEPS cluster_operator_app process)

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <set>
 
 #include "access/acl_info.h"
@@ -131,19 +130,6 @@ Outcome import_at(Context& context, const BrokerNode& node, const ImportedUsers&
   return {};
 }
 
-Result<ImportedUsers> read_plain_acl(const std::string& file) {
-  std::ifstream in(file);
-  if (!in) return make_error(ErrorCode::kNotFound, "it cannot be read");
-  constexpr std::size_t kFileBytesMax = 16U << 20;
-  std::string yaml(kFileBytesMax + 1, '\0');
-  in.read(yaml.data(), std::ssize(yaml));
-  if (in.bad()) return make_error(ErrorCode::kIo, "it cannot be read");
-  if (!in.eof()) return make_error(ErrorCode::kInvalidArgument, "it is larger than 16 MiB");
-  yaml.resize(static_cast<std::size_t>(in.gcount()));
-  const auto text = GANTRY_TRY(decode_text(std::move(yaml)));
-  return parse_plain_acl(text);
-}
-
 // `directory` is a store, or the authConfigPath of one.
 Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
   const auto has = [&](const char* database) {
@@ -163,12 +149,15 @@ Result<ImportedUsers> read_stored_acl(std::filesystem::path directory) {
 Outcome import_users(Context& context, const std::string& path, const BrokerFilter& to) {
   std::error_code ignored;
   const bool is_store = std::filesystem::is_directory(path, ignored);
-  const auto acl = is_store ? read_stored_acl(path) : read_plain_acl(path);
+  const auto acl =
+      is_store ? read_stored_acl(path) : read_text(path, 16U << 20).and_then(parse_plain_acl);
   if (!acl) {
     const bool is_missing = acl.error().code == ErrorCode::kNotFound;
     return fail(is_missing ? ExitCode::kNotFound : ExitCode::kFailed,
                 is_missing ? Cause::kNotFound : Cause::kBadValue,
-                fmt::format("{}: {}", path, acl.error().message));
+                acl.error().message.starts_with(path)
+                    ? acl.error().message
+                    : fmt::format("{}: {}", path, acl.error().message));
   }
   // Validate first: repeating a failed import would leave a user without its rules.
   for (const ImportedUsers::Account& account : acl->accounts) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <map>
 #include <memory>
 #include <optional>
@@ -55,7 +56,7 @@ const config::OptionSpec* broker_option(std::string_view key) {
 // Gantry withholds its secrets, but Apache RocketMQ returns them.
 bool is_secret_setting(std::string key) {
   if (const config::OptionSpec* option = broker_option(key)) return option->secret;
-  std::ranges::transform(key, key.begin(), to_lower_ascii);
+  boost::to_lower(key);
   return std::ranges::any_of(
       std::array{"password", "secret", "accesskey", "credential", "socksproxyconfig"},
       [&](const char* word) { return key.contains(word); });

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 
+#include "base/utf8.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"

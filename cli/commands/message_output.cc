@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include "base/base64.h"
+#include "base/utf8.h"
 #include "cli/common/json_output.h"
 #include "cli/common/table.h"
 #include "cli/common/text.h"
@@ -23,13 +24,6 @@ std::string_view transaction_text(std::int32_t sys_flag) {
     default:
       return "none";
   }
-}
-
-// Never splits a character.
-std::string_view start_of_text(std::string_view utf8, std::size_t bytes_max) {
-  if (utf8.size() <= bytes_max) return utf8;
-  while (bytes_max > 0 && (static_cast<unsigned char>(utf8[bytes_max]) & 0xC0) == 0x80) --bytes_max;
-  return utf8.substr(0, bytes_max);
 }
 
 }  // namespace
@@ -58,7 +52,7 @@ nlohmann::ordered_json message_json(const client::Message& message, std::size_t 
   if (!message.body_crc_valid) json["bodyCrcValid"] = false;
   if (!message.body_error.empty()) json["bodyError"] = message.body_error;
   if (is_utf8(message.body)) {
-    json["body"] = start_of_text(message.body, body_bytes_max);
+    json["body"] = utf8_prefix(message.body, body_bytes_max);
   } else {
     json["bodyBase64"] = to_base64(std::string_view(message.body).substr(0, body_bytes_max));
   }

@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 
-#include <fstream>
 #include <istream>
 
 #include "base/text_file.h"
@@ -13,16 +12,14 @@ namespace gantry::cli {
 
 std::expected<std::string, Failure> new_password(Context& context, const std::string& file) {
   if (file.empty()) return secrets::random_secret();
-  std::ifstream in;
-  if (file != "-") in.open(file);
-  if (!in) return bad_usage(fmt::format("{} cannot be read", file));
-  std::string password;
-  const auto read = LineReader(file == "-" ? context.env.in : in).next(password);
-  if (!read) return bad_usage(fmt::format("{}: {}", file, read.error().message));
-  if (password.empty()) {
+  std::string line;
+  if (file == "-") std::getline(context.env.in, line);
+  const auto text = file == "-" ? decode_text(line) : read_text(file);
+  if (!text) return bad_usage(text.error().message);
+  const auto lines = split_lines(*text);
+  if (lines.empty())
     return bad_usage(fmt::format("{}: expected a password on the first line", file));
-  }
-  return password;
+  return lines.front();
 }
 
 }  // namespace gantry::cli

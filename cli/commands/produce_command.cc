@@ -10,7 +10,7 @@
 #include <sstream>
 #include <utility>
 
-#include "base/text_file.h"
+#include "base/ascii.h"
 #include "cli/commands/commands.h"
 #include "cli/common/command_line.h"
 #include "cli/common/json_output.h"
@@ -245,14 +245,10 @@ Outcome for_each_in_file(const ProduceOptions& options,
     in.open(options.file);
   if (!in.is_open())
     return bad_usage("--file: " + options.file + " is not a readable, regular file");
-  LineReader lines(in);
   std::int64_t number = 0, messages = 0;
-  for (std::string line;;) {
-    const auto read = lines.next(line);
-    if (!read) return bad_usage("--file: " + read.error().message);
-    if (!*read) break;
+  for (std::string line; std::getline(in, line);) {
     ++number;
-    if (line.empty() || ++messages <= options.skip) continue;
+    if (trim(line).empty() || ++messages <= options.skip) continue;
     auto message = parse_message_line(line);
     Outcome outcome = message ? visit(*message) : bad_usage(message.error().message);
     if (outcome) continue;

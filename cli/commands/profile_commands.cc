@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "base/utf8.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/new_password.h"
 #include "cli/common/command_line.h"

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include <boost/algorithm/hex.hpp>
+
 #include "base/crc32.h"
 #include "base/decimal.h"
 #include "config/option.h"
@@ -12,12 +14,12 @@
 namespace gantry::cli {
 namespace {
 
-std::string name_from_hex(std::string_view hex) {
-  std::string name;
-  for (; hex.size() >= 2; hex.remove_prefix(2)) {
-    name += static_cast<char>(parse_integer<unsigned char>(hex.substr(0, 2), 16).value_or(0));
+std::string name_from_hex(const std::string& hex) {
+  try {
+    return boost::algorithm::unhex(hex);
+  } catch (const boost::algorithm::hex_decode_error&) {
+    return {};  // the checksum will not match
   }
-  return name;
 }
 
 }  // namespace
@@ -29,8 +31,7 @@ std::string encode_search_cursor(const std::vector<SearchRange>& ranges, std::st
     if (range.next >= range.end) continue;
     if (range.broker != broker) {
       broker = range.broker;
-      text += '_';
-      for (const char c : broker) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
+      text += '_' + boost::algorithm::hex_lower(range.broker);
     }
     text += fmt::format(".{}-{}-{}", range.queue, range.next, range.end - range.next);
   }

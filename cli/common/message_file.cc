@@ -9,6 +9,7 @@
 
 #include "base/base64.h"
 #include "base/unix_time.h"
+#include "base/utf8.h"
 #include "cli/common/json_output.h"
 #include "cli/common/text.h"
 #include "json/parse.h"

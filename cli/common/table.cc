@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "cli/common/text.h"
 
 namespace gantry::cli {

@@ -15,9 +15,6 @@ namespace gantry::cli {
 
 // Escapes every byte that a terminal could act on as \xNN. Well-formed UTF-8 is kept.
 std::string printable(std::string_view text);
-// Counts characters, not bytes.
-std::size_t display_width(std::string_view utf8);
-bool is_utf8(std::string_view bytes);
 
 // "1.5 MiB"
 std::string format_bytes(double bytes);

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <ostream>
 #include <string_view>
 
@@ -48,8 +49,7 @@ std::string nearest_name(std::string_view typed, const std::vector<std::string>&
   std::vector<std::string_view> candidates(names.begin(), names.end());
   // Two edits turn a short word into an unrelated one, so all but one of its letters must match.
   std::erase_if(candidates, [&](std::string_view name) {
-    std::string unmatched(typed);
-    std::ranges::transform(unmatched, unmatched.begin(), to_lower_ascii);
+    std::string unmatched = boost::to_lower_copy(std::string(typed));
     for (const char c : name) {
       if (const std::size_t at = unmatched.find(c); at != std::string::npos) unmatched.erase(at, 1);
     }

@@ -1,99 +1,66 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/text_file.h"
 
-#include <algorithm>
-#include <cstdint>
-#include <iterator>
-#include <utility>
+#include <fmt/core.h>
+
+#include <bit>
+#include <boost/algorithm/string/classification.hpp>
+#include <boost/algorithm/string/split.hpp>
+#include <boost/locale/encoding_utf.hpp>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <system_error>
+
+#include "base/ascii.h"
 
 namespace gantry {
-namespace {
 
-using namespace std::string_view_literals;
-
-constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
-constexpr std::string_view kLittleEndianMark = "\xFF\xFE", kBigEndianMark = "\xFE\xFF";
-
-bool has_utf16_mark(std::string_view bytes) {
-  return bytes.starts_with(kLittleEndianMark) || bytes.starts_with(kBigEndianMark);
+Result<std::string> decode_text(std::string_view bytes) {
+  constexpr std::string_view kMark = "\xEF\xBB\xBF";
+  const auto unreadable =
+      make_error(ErrorCode::kInvalidArgument,
+                 "the text is neither UTF-8 nor UTF-16 with a byte order mark; save it as UTF-8");
+  std::string text(bytes);
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
+    if (bytes.size() % 2 != 0) return unreadable;
+    std::u16string units(bytes.size() / 2, 0);
+    std::memcpy(units.data(), bytes.data(), bytes.size());
+    if (units.front() != u'\uFEFF') {
+      for (char16_t& unit : units) unit = std::byteswap(unit);
+    }
+    try {
+      text = boost::locale::conv::utf_to_utf<char>(units, boost::locale::conv::stop);
+    } catch (const boost::locale::conv::conversion_error&) {
+      return unreadable;
+    }
+  }
+  if (text.contains('\0')) return unreadable;
+  return text.starts_with(kMark) ? text.substr(kMark.size()) : text;
 }
 
-void append_code_point(std::string& out, std::uint32_t point) {
-  if (point < 0x80) return out.push_back(static_cast<char>(point));
-  const unsigned more = point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-  out.push_back(static_cast<char>(0xFF80U >> more | point >> (6 * more)));
-  for (unsigned i = more; i-- > 0;) {
-    out.push_back(static_cast<char>(0x80U | (point >> (6 * i) & 0x3FU)));
+Result<std::string> read_text(const std::string& path, std::size_t bytes_max) {
+  std::string bytes(bytes_max + 1, '\0');
+  std::ifstream file(path, std::ios::binary);
+  file.read(bytes.data(), std::ssize(bytes));
+  if (const int error = errno; !file.is_open() || file.bad()) {
+    return make_error(error == ENOENT ? ErrorCode::kNotFound : ErrorCode::kIo,
+                      path + " cannot be read: " + std::generic_category().message(error));
   }
-}
-
-Result<std::string> from_utf16(std::string_view bytes, bool is_little_endian) {
-  const auto unit = [&](std::size_t at) -> std::uint32_t {
-    if (at + 1 >= bytes.size()) return 0;
-    const auto first = static_cast<std::uint8_t>(bytes[at]);
-    const auto second = static_cast<std::uint8_t>(bytes[at + 1]);
-    return is_little_endian ? second * 256U + first : first * 256U + second;
-  };
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 2) {
-    std::uint32_t point = unit(at);
-    if (point >> 10U == 0x36 && unit(at + 2) >> 10U == 0x37) {
-      at += 2;
-      point = 0x10000 + ((point & 0x3FFU) << 10U) + (unit(at) & 0x3FFU);
-    }
-    if (point == 0 || point >> 11U == 0x1B) {
-      return make_error(ErrorCode::kInvalidArgument,
-                        "the text is neither UTF-8 nor valid UTF-16; save it as UTF-8");
-    }
-    append_code_point(text, point);
+  if (!file.eof()) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      fmt::format("{} is larger than {} bytes", path, bytes_max));
   }
+  auto text = decode_text({bytes.data(), static_cast<std::size_t>(file.gcount())});
+  if (!text) text.error().message.insert(0, path + ": ");
   return text;
-}
-
-}  // namespace
-
-Result<std::string> decode_text(std::string bytes) {
-  if (has_utf16_mark(bytes))
-    return from_utf16(std::string_view(bytes).substr(2), bytes[0] == '\xFF');
-  if (bytes.starts_with("\0\0\xFE\xFF"sv)) return from_utf16(bytes, false);  // UTF-32: an error
-  // Without a byte order mark, detect UTF-16 by the zero bytes of the first two characters.
-  if (bytes.size() >= 4 && (bytes[0] == 0) != (bytes[1] == 0) && bytes[2] * bytes[3] == 0) {
-    return from_utf16(bytes, bytes[1] == 0);
-  }
-  while (bytes.starts_with(kUtf8Mark)) bytes.erase(0, kUtf8Mark.size());
-  return bytes;
 }
 
 std::vector<std::string> split_lines(std::string_view text) {
   std::vector<std::string> lines;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-    lines.emplace_back(text.substr(0, end));
-    text.remove_prefix(end);
-    text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(text.size(), 1));
-  }
+  boost::split(lines, text, boost::is_any_of("\r\n"));
+  std::erase_if(lines, [](const std::string& line) { return trim(line).empty(); });
   return lines;
-}
-
-Result<bool> LineReader::next(std::string& line) {
-  if (!remaining_.empty()) {
-    line = std::move(remaining_.back());
-    remaining_.pop_back();
-    return true;
-  }
-  if (!std::getline(in_, line)) return false;
-  if (std::exchange(is_first_, false)) {
-    if (has_utf16_mark(line) || (in_.eof() && line.contains('\r'))) {
-      if (!in_.eof()) line.append("\n").append(std::istreambuf_iterator<char>(in_), {});
-      const auto text = GANTRY_TRY(decode_text(std::move(line)));
-      remaining_ = split_lines(text);
-      std::ranges::reverse(remaining_);
-      return next(line);
-    }
-    if (line.starts_with(kUtf8Mark)) line.erase(0, kUtf8Mark.size());
-  }
-  if (line.ends_with('\r')) line.pop_back();
-  return true;
 }
 
 }  // namespace gantry

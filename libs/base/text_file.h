@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decodes text as editors save it: with a byte order mark, as UTF-16, or with any line ending.
+// Reads the files that people write: configuration, passwords and tokens. Any thread.
 #pragma once
 
-#include <istream>
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,24 +11,13 @@
 
 namespace gantry {
 
-// Returns the text as UTF-8 without a byte order mark. Input that is not UTF-16 is not converted.
-// Fails with kInvalidArgument for UTF-32 or incomplete UTF-16.
-Result<std::string> decode_text(std::string bytes);
+// Returns UTF-8 without a byte order mark. Only such a mark makes the bytes UTF-16.
+Result<std::string> decode_text(std::string_view bytes);
 
-// Lines end with LF, CR LF or CR.
+// Reads and decodes a file or a pipe. Errors name the path.
+Result<std::string> read_text(const std::string& path, std::size_t bytes_max = 1 << 20);
+
+// Returns the lines that are not blank.
 std::vector<std::string> split_lines(std::string_view text);
-
-// Reads lines as they arrive. A CR ends a line only before an LF, or if the input has no LF at all.
-class LineReader {
- public:
-  explicit LineReader(std::istream& in) : in_(in) {}
-  // Returns false at the end of the input.
-  Result<bool> next(std::string& line);
-
- private:
-  std::istream& in_;
-  bool is_first_ = true;
-  std::vector<std::string> remaining_;  // lines of an input that was read at once, in reverse order
-};
 
 }  // namespace gantry

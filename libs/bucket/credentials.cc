@@ -14,6 +14,7 @@
 #include "bucket/s3_text.h"
 #include "json/parse.h"
 #include "secrets/secret_text.h"
+#include "url/url.h"
 
 namespace gantry::bucket {
 namespace {
@@ -81,7 +82,7 @@ Read web_identity(const std::string& url, const std::string& role, const std::st
     const std::string form = fmt::format(
         "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn={}&RoleSessionName={}"
         "&WebIdentityToken={}",
-        percent_encoded(role), percent_encoded(session), percent_encoded(identity));
+        url::encoded(role), url::encoded(session), url::encoded(identity));
     const auto xml = GANTRY_TRY(ask_service(
         http, {"POST", url + '/', {{"content-type", "application/x-www-form-urlencoded"}}, form}));
     return temporary(url, "SessionToken", [&](const char* name) { return xml_text(xml, name); });
@@ -102,17 +103,11 @@ Read pod_identity(const std::string& url, const Secret& token) {
 }
 
 // As in AWS's SDKs, the token travels unencrypted only to an agent on the same node.
-bool is_safe_for_token(std::string_view url) {
-  constexpr std::string_view kHttp = "http://";
-  if (!url.starts_with(kHttp)) return url.starts_with("https://");
-  std::string_view host = url.substr(kHttp.size());
-  host = host.substr(0, host.find('/'));
-  host = host.substr(
-      0, host.find_last_not_of("0123456789") == host.rfind(':') ? host.rfind(':') : host.size());
-  return std::ranges::count(
-             std::to_array<std::string_view>({"127.0.0.1", "localhost", "[::1]", "169.254.170.2",
-                                              "169.254.170.23", "[fd00:ec2::23]"}),
-             host) > 0;
+bool is_safe_for_token(std::string_view text) {
+  constexpr auto kAgents = std::to_array<std::string_view>(
+      {"127.0.0.1", "localhost", "[::1]", "169.254.170.2", "169.254.170.23", "[fd00:ec2::23]"});
+  const auto parsed = url::parse(text);
+  return parsed && (parsed->scheme == "https" || std::ranges::contains(kAgents, parsed->host));
 }
 
 }  // namespace
@@ -128,13 +123,9 @@ std::string first_variable(const Variables& variables, std::initializer_list<con
 Result<std::string> endpoint_of(const Variables& variables, const char* name,
                                 const std::string& otherwise) {
   if (first_variable(variables, {name}).empty()) name = "AWS_ENDPOINT_URL";
-  std::string url = first_variable(variables, {name});
+  const std::string url = first_variable(variables, {name});
   if (url.empty()) return otherwise;
-  if (url.ends_with('/')) url.pop_back();
-  if ((url.starts_with("http://") || url.starts_with("https://")) &&
-      std::ranges::count(url, '/') == 2) {
-    return url;
-  }
+  if (const auto parsed = url::parse(url); parsed && parsed->is_origin()) return parsed->origin();
   return make_error(
       ErrorCode::kInvalidArgument,
       fmt::format("{} is '{}'; expected https://HOST[:PORT] or http://HOST[:PORT]", name, url));

@@ -5,9 +5,8 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <cstdio>
-
-#include "bucket/s3_text.h"
 
 namespace gantry::bucket {
 namespace {
@@ -70,7 +69,7 @@ void set_body(CURL* curl, const HttpRequest& request, Transfer& transfer) {
 void read_headers(CURL* curl, HttpResponse& response) {
   for (curl_header* header = curl_easy_nextheader(curl, CURLH_HEADER, -1, nullptr);
        header != nullptr; header = curl_easy_nextheader(curl, CURLH_HEADER, -1, header)) {
-    response.headers[lower_case(header->name)] = header->value;
+    response.headers[boost::to_lower_copy(std::string(header->name))] = header->value;
   }
   const auto date_s = curl_getdate(std::string(response.header("date")).c_str(), nullptr);
   if (date_s > 0) response.date_s = date_s;

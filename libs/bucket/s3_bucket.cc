@@ -16,6 +16,7 @@
 #include "bucket/s3_text.h"
 #include "io/file_system.h"
 #include "secrets/secret_text.h"
+#include "url/url.h"
 
 namespace gantry::bucket {
 namespace {
@@ -27,10 +28,11 @@ constexpr int kRedirectsMax = 5;
 constexpr std::int64_t kSkewSecondsMax = 60;
 
 struct S3Address {
-  std::string endpoint, bucket;
-  std::string scheme, host;  // "https://"; with the port and, if virtual-hosted, the bucket
-  std::string root;          // "/BUCKET" in path style
-  std::string prefix;        // for all keys; ends with '/'
+  url::Url endpoint;
+  std::string bucket;
+  std::string origin;  // with the bucket in its host, if virtual-hosted
+  std::string root;    // "/BUCKET" in path style
+  std::string prefix;  // for all keys; ends with '/'
   std::string region;
   Headers encryption;  // sent with each PUT
 };
@@ -133,7 +135,7 @@ class S3Bucket final : public Bucket {
       if (!asked.insert(page->next).second) {
         return make_error(ErrorCode::kIo, "the bucket's listing does not say where it continues");
       }
-      std::set<std::string> query{"list-type=2", "prefix=" + percent_encoded(prefix)};
+      std::set<std::string> query{"list-type=2", "prefix=" + url::encoded(prefix)};
       if (!page->next.empty()) query.insert(page->next);
       request.query = fmt::format("{}", fmt::join(query, "&"));
       GANTRY_TRY(send(request));
@@ -151,10 +153,10 @@ class S3Bucket final : public Bucket {
 
  private:
   std::string path_of(const std::string& name) const {
-    return address_.root + '/' + percent_encoded(address_.prefix + name, true);
+    return address_.root + '/' + encoded_path(address_.prefix + name);
   }
 
-  // Signature Version 4.
+  // Signature Version 4. Debian 12's libcurl would sign wrongly (ADR 0065).
   HttpRequest signed_request(const S3Request& request, const S3Attempt& attempt,
                              const Credentials& keys) const {
     const std::string now =
@@ -206,17 +208,16 @@ class S3Bucket final : public Bucket {
 
   // The target must be the same object: any other page could pass for a successful write.
   bool follow(std::string_view location, const S3Request& request, S3Attempt& attempt) const {
-    std::string url(location.substr(0, location.find('?')));
-    if (url.starts_with('/')) url.insert(0, attempt.origin);
-    const std::string origin = url.substr(0, url.find('/', std::size("https://")));
-    const std::string path = percent_encoded(percent_decoded(url.substr(origin.size())), true);
-    if (++attempt.redirects > kRedirectsMax ||
-        !may_redirect(address_.endpoint, address_.bucket, origin) ||
-        !path.ends_with(request.path.substr(address_.root.size()))) {
+    const auto to =
+        url::parse((location.starts_with('/') ? attempt.origin : "") + std::string(location));
+    if (!to || ++attempt.redirects > kRedirectsMax ||
+        !may_redirect(address_.endpoint, address_.bucket, *to)) {
       return false;
     }
-    attempt.origin = origin;
-    attempt.path = path.empty() ? "/" : path;
+    const std::string path = encoded_path(url::form_decoded(to->path));
+    if (!path.ends_with(request.path.substr(address_.root.size()))) return false;
+    attempt.origin = to->origin();
+    attempt.path = path;
     return true;
   }
 
@@ -300,11 +301,12 @@ class S3Bucket final : public Bucket {
       return make_error(ErrorCode::kUnavailable, "the request was cancelled");
     }
     // TLS authenticates the body, so a CRC is enough, at a fraction of the cost of SHA-256.
-    const bool tries_crc = address_.scheme == "https://" && !request.body.empty() && !refuses_crc_;
+    const bool tries_crc =
+        address_.endpoint.scheme == "https" && !request.body.empty() && !refuses_crc_;
     S3Attempt attempt;
     attempt.uses_crc = tries_crc;
     for (auto backoff = kFirstBackoff;; backoff = std::min(2 * backoff, kBackoffMax)) {
-      attempt.origin = address_.scheme + address_.host;
+      attempt.origin = address_.origin;
       attempt.path = request.path;
       attempt.redirects = 0;
       auto response = send_once(request, attempt);
@@ -343,15 +345,16 @@ Result<S3Address> address_of(const std::string& place, const Variables& variable
         fmt::format("AWS_S3_ADDRESSING_STYLE is '{}'; expected path or virtual", style));
   }
   const std::string bucket = place.substr(0, place.find('/'));
-  address.endpoint = url;
+  const auto endpoint = url::parse(url);
+  if (!endpoint) return make_error(ErrorCode::kInvalidArgument, "AWS_REGION is no region's name");
+  address.endpoint = *endpoint;
   address.bucket = bucket;
   address.prefix = (place + '/').substr(bucket.size() + 1);
-  address.scheme = url.substr(0, url.find("//") + 2);
-  address.host = url.substr(address.scheme.size());
+  address.origin = url;
   if (style.empty() ? url == of_aws && is_dns_label(bucket) : style == "virtual") {
-    address.host = percent_encoded(bucket) + '.' + address.host;
+    address.origin.insert(url.find("//") + 2, url::encoded(bucket) + '.');
   } else {
-    address.root = '/' + percent_encoded(bucket);
+    address.root = '/' + url::encoded(bucket);
   }
   for (const auto& [name, header] :
        {std::pair("AWS_S3_SERVER_SIDE_ENCRYPTION", "x-amz-server-side-encryption"),
@@ -368,7 +371,7 @@ Result<std::unique_ptr<Bucket>> open_s3_bucket(const std::string& place, Options
   auto address = GANTRY_TRY(address_of(place, options.variables));
   auto keys = GANTRY_TRY(CredentialSource::choose(options.variables, address.region));
   std::string ca_bundle = first_variable(options.variables, {"AWS_CA_BUNDLE"});
-  if (!ca_bundle.empty() && address.scheme == "https://") {
+  if (!ca_bundle.empty() && address.endpoint.scheme == "https") {
     if (const auto file = io::posix_file_system().open(ca_bundle, io::OpenMode::kRead); !file) {
       return make_error(ErrorCode::kInvalidArgument, "AWS_CA_BUNDLE: " + file.error().message);
     }

@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "bucket/s3_text.h"
-
 namespace gantry::bucket {
 namespace {
 
@@ -17,10 +15,8 @@ bool skip_prefix(std::string_view& text, std::string_view prefix) {
 }
 
 // Returns the host, with its port unless that is the default.
-std::string host_of(std::string_view origin) {
-  const std::string_view port = origin.starts_with("https://") ? ":443" : ":80";
-  if (origin.ends_with(port)) origin.remove_suffix(port.size());
-  return lower_case(std::string(origin.substr(origin.find("//") + 2)));
+std::string host_of(const url::Url& url) {
+  return url.port == (url.scheme == "https" ? "443" : "80") ? url.host : url.host_port();
 }
 
 // Other hosts in AWS's domains belong to its customers.
@@ -41,12 +37,9 @@ std::string aws_endpoint(std::string_view service, std::string_view region) {
                      region.starts_with("cn-") ? kChinaDomain : kAwsDomain);
 }
 
-bool may_redirect(std::string_view endpoint, std::string_view bucket, std::string_view origin) {
-  if (!origin.starts_with("https://") &&
-      !(origin.starts_with("http://") && endpoint.starts_with("http://"))) {
-    return false;
-  }
-  const std::string from = host_of(endpoint), host = host_of(origin);
+bool may_redirect(const url::Url& endpoint, std::string_view bucket, const url::Url& target) {
+  if (target.scheme != "https" && endpoint.scheme == "https") return false;
+  const std::string from = host_of(endpoint), host = host_of(target);
   std::string_view to = host;
   skip_prefix(to, fmt::format("{}.", bucket));
   const auto are_both_in = [&](std::string_view domain) {

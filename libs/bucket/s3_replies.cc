@@ -5,27 +5,19 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
+#include <pugixml.hpp>
 
+#include "base/ascii.h"
 #include "bucket/s3_text.h"
+#include "url/url.h"
 
 namespace gantry::bucket {
 namespace {
 
-// The name of a document's first element.
-std::string_view root_of(std::string_view xml) {
-  for (auto at = xml.find('<'); at != xml.npos; at = xml.find('<')) {
-    xml.remove_prefix(at + 1);
-    if (!xml.starts_with('?') && !xml.starts_with('!'))
-      return xml.substr(0, xml.find_first_of("> \t\r\n"));
-  }
-  return {};
-}
-
 // For elements in which case and whitespace do not matter.
-std::string xml_word(std::string_view xml, std::string_view name) {
-  std::string word = lower_case(xml_text(xml, name));
-  std::erase_if(word, [](char c) { return c <= ' '; });
-  return word;
+std::string xml_word(pugi::xml_node parent, const char* name) {
+  return boost::to_lower_copy(std::string(trim(parent.child_value(name))));
 }
 
 }  // namespace
@@ -42,10 +34,12 @@ bool is_transient_reply(int status, std::string_view code) {
 }
 
 bool is_error_page(std::string_view body) {
-  const std::size_t begin = body.find_first_not_of(" \t\r\n");
-  if (begin == body.npos || body[begin] != '<') return false;
-  const std::string root = lower_case(std::string(root_of(body)));
-  return root == "error" || root == "html";
+  constexpr std::size_t kStartBytes = 4096;
+  if (!trim(body).starts_with('<')) return false;
+  pugi::xml_document document;
+  document.load_buffer(body.data(), std::min(body.size(), kStartBytes));  // it need not be complete
+  const std::string_view root = document.document_element().name();
+  return equal_ignoring_case(root, "error") || equal_ignoring_case(root, "html");
 }
 
 Result<void> cut_to_range(HttpResponse& response, std::int64_t at, std::int64_t bytes) {
@@ -83,36 +77,38 @@ Result<ListingPage> parse_listing(std::string_view xml) {
   const auto incomplete = [] {
     return make_error(ErrorCode::kUnavailable, "the listing is incomplete");
   };
-  const std::string_view root = root_of(xml);
-  if ((!root.starts_with("ListBucket") && !root.starts_with("ListObjects")) ||
-      !xml.contains(fmt::format("</{}>", root)) || xml.contains("<Error>")) {
+  pugi::xml_document document;
+  if (!document.load_buffer(xml.data(), xml.size(),
+                            pugi::parse_default | pugi::parse_ws_pcdata_single)) {
+    return incomplete();
+  }
+  const pugi::xml_node root = document.document_element();
+  const std::string_view kind = root.name();
+  if ((!kind.starts_with("ListBucket") && !kind.starts_with("ListObjects")) ||
+      xml.contains("<Error>")) {
     return incomplete();
   }
   ListingPage page;
-  const bool is_encoded = xml_word(xml, "EncodingType") == "url";
-  for (auto at = xml.find("<Contents"); at != xml.npos;) {
-    const auto next = xml.find("<Contents", at + 1);
-    const std::string_view entry = xml.substr(at, next - at);
-    const std::string key = xml_text(entry, "Key");
-    if (key.empty() || !entry.contains("</Contents>")) return incomplete();
-    page.objects.push_back({is_encoded ? percent_decoded(key) : key,
+  const bool is_encoded = xml_word(root, "EncodingType") == "url";
+  for (const pugi::xml_node entry : root.children("Contents")) {
+    const std::string key = entry.child_value("Key");
+    if (key.empty()) return incomplete();
+    page.objects.push_back({is_encoded ? url::form_decoded(key) : key,
                             whole_number(xml_word(entry, "Size")).value_or(0)});
-    at = next;
   }
-  if (whole_number(xml_word(xml, "KeyCount")).value_or(0) > std::ssize(page.objects) &&
-      !xml.contains("<CommonPrefixes")) {
+  if (whole_number(xml_word(root, "KeyCount")).value_or(0) > std::ssize(page.objects) &&
+      root.child("CommonPrefixes").empty()) {
     return incomplete();
   }
-  const std::string truncated = xml_word(xml, "IsTruncated");
+  const std::string truncated = xml_word(root, "IsTruncated");
   if (truncated == "false") return page;
-  if (const std::string token = xml_text(xml, "NextContinuationToken"); !token.empty()) {
-    page.next = "continuation-token=" + percent_encoded(token);
-  } else if (!truncated.empty() || !xml_text(xml, "NextMarker").empty()) {
+  if (const std::string token = root.child_value("NextContinuationToken"); !token.empty()) {
+    page.next = "continuation-token=" + url::encoded(token);
+  } else if (!truncated.empty() || !xml_word(root, "NextMarker").empty()) {
     if (page.objects.empty()) return incomplete();
     // A server with only the first version of the API ignores list-type.
-    const bool has_markers = xml.contains("<Marker") || xml.contains("<NextMarker");
-    page.next =
-        (has_markers ? "marker=" : "start-after=") + percent_encoded(page.objects.back().name);
+    const bool has_markers = !root.child("Marker").empty() || !root.child("NextMarker").empty();
+    page.next = (has_markers ? "marker=" : "start-after=") + url::encoded(page.objects.back().name);
   }
   return page;
 }

@@ -9,14 +9,11 @@
 
 namespace gantry::bucket {
 
-std::string percent_encoded(std::string_view text, bool keeps_slashes = false);
-// Decodes '+' as a space, as in form encoding.
-std::string percent_decoded(std::string_view text);
-std::string lower_case(std::string text);
+// Percent-encodes all but the slashes.
+std::string encoded_path(std::string_view path);
 // nullopt unless the whole text is a number that is not negative.
-std::optional<std::int64_t> whole_number(std::string_view text, int base = 10);
-// Returns the text of the first complete element of that name, with entities decoded. Empty if
-// there is none.
+std::optional<std::int64_t> whole_number(std::string_view text);
+// Returns the text of the first element of that name. Empty if there is none.
 std::string xml_text(std::string_view xml, std::string_view name);
 
 std::string hex(std::string_view bytes);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <yaml-cpp/yaml.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <map>
@@ -36,31 +38,9 @@ std::pair<std::size_t, std::size_t> lines_of(const std::vector<Entry>& entries, 
 }
 
 std::string yaml_line(std::string_view key, std::string_view value) {
-  std::string text(key);
-  text += ": \"";
-  for (const char c : value) {
-    switch (c) {
-      case '"':
-        text += "\\\"";
-        break;
-      case '\\':
-        text += "\\\\";
-        break;
-      case '\n':
-        text += "\\n";
-        break;
-      case '\r':
-        text += "\\r";
-        break;
-      case '\t':
-        text += "\\t";
-        break;
-      default:
-        text += c;
-    }
-  }
-  text += "\"\n";
-  return text;
+  YAML::Emitter quoted;
+  quoted << YAML::DoubleQuoted << std::string(value);
+  return std::string(key) + ": " + quoted.c_str() + '\n';
 }
 
 Result<std::vector<Entry>> parse(std::string_view text, Syntax syntax) {

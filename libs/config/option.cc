@@ -8,38 +8,17 @@
 #include <cmath>
 #include <cstddef>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/ascii.h"
 #include "base/decimal.h"
+#include "base/units.h"
 
 namespace gantry::config {
 namespace {
 
 constexpr std::string_view kBlank = " \t\r\n\f";
-
-struct Suffix {
-  std::string_view text;
-  std::int64_t factor;
-};
-
-constexpr std::int64_t kKi = 1024;
-constexpr std::array<Suffix, 13> kSizeSuffixes{{{"", 1},
-                                                {"b", 1},
-                                                {"k", kKi},
-                                                {"kb", kKi},
-                                                {"kib", kKi},
-                                                {"m", kKi * kKi},
-                                                {"mb", kKi * kKi},
-                                                {"mib", kKi * kKi},
-                                                {"g", kKi * kKi * kKi},
-                                                {"gb", kKi * kKi * kKi},
-                                                {"gib", kKi * kKi * kKi},
-                                                {"t", kKi * kKi * kKi * kKi},
-                                                {"tib", kKi * kKi * kKi * kKi}}};
-
-constexpr std::array<Suffix, 5> kTimeSuffixes{
-    {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}}};
 
 std::int64_t unit_ms(TimeUnit unit) {
   switch (unit) {
@@ -62,25 +41,9 @@ std::optional<T> parse_whole(std::string_view text) {
   return text.empty() ? value : std::nullopt;
 }
 
-// Parses a number followed by one of `suffixes`, and multiplies it by that suffix's factor.
-std::optional<std::int64_t> parse_scaled(std::string_view text, std::span<const Suffix> suffixes) {
-  const std::size_t digits_end = text.find_first_not_of("+-0123456789");
-  const auto number = parse_whole<std::int64_t>(text.substr(0, digits_end));
-  if (!number) return std::nullopt;
-  const std::string_view suffix =
-      digits_end == std::string_view::npos ? "" : trim(text.substr(digits_end), kBlank);
-  for (const Suffix& known : suffixes) {
-    std::int64_t value = 0;
-    if (!equal_ignoring_case(known.text, suffix)) continue;
-    if (__builtin_mul_overflow(*number, known.factor, &value)) return std::nullopt;
-    return value;
-  }
-  return std::nullopt;
-}
-
 std::optional<std::int64_t> parse_duration(std::string_view text, TimeUnit unit) {
   if (const auto plain = parse_whole<std::int64_t>(text)) return plain;
-  const auto ms = parse_scaled(text, kTimeSuffixes);
+  const auto ms = parse_millis(text, 1);
   const std::int64_t divisor = unit_ms(unit);
   if (!ms || *ms % divisor != 0) return std::nullopt;  // e.g. 90m for a key in whole hours
   return *ms / divisor;
@@ -89,7 +52,7 @@ std::optional<std::int64_t> parse_duration(std::string_view text, TimeUnit unit)
 std::optional<std::int64_t> parse_integer_option(const OptionSpec& spec, std::string_view text) {
   switch (spec.type) {
     case OptionType::kSize:
-      return parse_scaled(text, kSizeSuffixes);
+      return parse_size(text);
     case OptionType::kDuration:
       return parse_duration(text, spec.unit);
     case OptionType::kInt: {
@@ -158,10 +121,7 @@ std::string_view unit_example(TimeUnit unit) {
 }  // namespace
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
-  const auto same = [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x)) ==
-           std::tolower(static_cast<unsigned char>(y));
-  };
+  const auto same = [](char x, char y) { return to_lower_ascii(x) == to_lower_ascii(y); };
   std::vector<std::size_t> before(b.size() + 1);
   std::vector<std::size_t> last(b.size() + 1);
   std::vector<std::size_t> row(b.size() + 1);
@@ -263,11 +223,9 @@ std::string_view nearest_key(std::string_view key, std::span<const std::string_v
 
 std::vector<std::string> split_list(std::string_view text, char separator) {
   std::vector<std::string> items;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(separator), text.size());
-    const std::string_view item = trim(text.substr(0, end), kBlank);
-    if (!item.empty()) items.emplace_back(item);
-    text.remove_prefix(std::min(end + 1, text.size()));
+  for (const auto part : std::views::split(text, separator)) {
+    if (const auto item = trim(std::string_view(part), kBlank); !item.empty())
+      items.emplace_back(item);
   }
   return items;
 }

@@ -6,13 +6,14 @@
 #include <optional>
 #include <utility>
 
+#include "base/decimal.h"
+#include "base/utf8.h"
 #include "config/source.h"
 
 namespace gantry::config {
 namespace {
 
 constexpr std::string_view kBlankInLine = " \t\f";
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 bool is_blank(char c) { return kBlankInLine.find(c) != std::string_view::npos; }
 
@@ -52,34 +53,12 @@ bool is_continued(std::string_view line) {
 }
 
 void append_utf8(std::string& out, std::uint32_t code) {
-  const auto put = [&](std::uint32_t byte) { out += static_cast<char>(byte); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xC0 | code >> 6);
-    put(0x80 | (code & 0x3F));
-  } else if (code < 0x10000) {
-    put(0xE0 | code >> 12);
-    put(0x80 | (code >> 6 & 0x3F));
-    put(0x80 | (code & 0x3F));
-  } else {
-    put(0xF0 | code >> 18);
-    put(0x80 | (code >> 12 & 0x3F));
-    put(0x80 | (code >> 6 & 0x3F));
-    put(0x80 | (code & 0x3F));
-  }
+  std::array<char, 4> bytes{};
+  out.append(bytes.data(), utf8_put(bytes.data(), code));
 }
 
 std::optional<std::uint32_t> parse_hex4(std::string_view text) {
-  if (text.size() < 4) return std::nullopt;
-  std::uint32_t value = 0;
-  for (const char c : text.substr(0, 4)) {
-    const bool digit = c >= '0' && c <= '9';
-    const bool letter = (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-    if (!digit && !letter) return std::nullopt;
-    value = value * 16 + static_cast<std::uint32_t>(digit ? c - '0' : (c | 0x20) - 'a' + 10);
-  }
-  return value;
+  return text.size() < 4 ? std::nullopt : parse_integer<std::uint32_t>(text.substr(0, 4), 16);
 }
 
 bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xD800 && unit < 0xDC00; }
@@ -160,11 +139,6 @@ RawPair split_pair(std::string_view line) {
 }
 
 void append_escaped(std::string& out, std::string_view text, bool is_key) {
-  // A parser would strip it from the first key of a file.
-  if (is_key && text.starts_with(kByteOrderMark)) {
-    out += "\\ufeff";
-    text.remove_prefix(kByteOrderMark.size());
-  }
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     switch (c) {
@@ -202,7 +176,6 @@ void append_escaped(std::string& out, std::string_view text, bool is_key) {
 }  // namespace
 
 Result<std::vector<Entry>> parse_properties(std::string_view text) {
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   std::vector<Entry> entries;
   Lines lines(text);
   for (std::string_view natural; lines.next(natural);) {

@@ -25,9 +25,7 @@ bool is_same_origin(const BrowserSigns& request) {
 bool is_own_host(std::string_view host, const std::vector<std::string>& own_names) {
   if (host.starts_with('[')) return true;
   const std::string name(host.substr(0, host.find(':')));
-  const auto is_it = [&](std::string_view own) {
-    return std::ranges::equal(own, name, {}, to_lower_ascii, to_lower_ascii);
-  };
+  const auto is_it = [&](std::string_view own) { return equal_ignoring_case(own, name); };
   in_addr address{};
   return is_it("localhost") || ::inet_pton(AF_INET, name.c_str(), &address) == 1 ||
          std::ranges::any_of(own_names, is_it);

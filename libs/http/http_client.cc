@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "http/token.h"
+#include "url/url.h"
 
 namespace gantry::http {
 namespace {
@@ -54,16 +55,6 @@ Result<httplib::Result> perform(const ClientRequest& request, const ClientSecuri
   return client.send(out);
 }
 
-// Splits "http://host:port/path" into its two parts. Returns false for any other form.
-bool split_location(const std::string& location, std::string& host_port, std::string& target) {
-  if (!location.starts_with("http://") && !location.starts_with("https://")) return false;
-  const std::size_t host = location.find("//") + 2;
-  const std::size_t path = location.find('/', host);
-  host_port = location.substr(0, path).substr(host);
-  target = path == std::string::npos ? "/" : location.substr(path);
-  return true;
-}
-
 }  // namespace
 
 void show_token(Tokens tokens) { security().tokens = std::move(tokens); }
@@ -92,9 +83,11 @@ Result<Response> send(const ClientRequest& request) {
       return Response{response.status, response.get_header_value("Content-Type"), response.body,
                       location};
     }
-    if (!split_location(location, host_port, target)) {
+    const auto next = url::parse(location);
+    if (!next)
       return make_error(ErrorCode::kInvalidArgument, origin + " redirects to '" + location + "'");
-    }
+    host_port = next->host_port();
+    target = next->query.empty() ? next->path : next->path + '?' + next->query;
   }
   return make_error(ErrorCode::kUnavailable, request.host_port + " redirects in a loop");
 }

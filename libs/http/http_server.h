@@ -46,7 +46,8 @@ struct Response {
   int status = 200;
   std::string content_type = "application/json";
   std::string body{};
-  std::string location{};  // the Location header of a redirect, or empty
+  std::string location{};                        // the Location header of a redirect, or empty
+  std::map<std::string, std::string> headers{};  // further ones
 };
 
 using Handler = std::function<Response(const Request&)>;

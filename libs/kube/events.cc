@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kube/events.h"
 
-#include <fmt/core.h>
+#include <fmt/chrono.h>
 
 #include <algorithm>
 #include <chrono>
@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/utf8.h"
 #include "json/parse.h"
 
 namespace gantry::kube {
@@ -31,14 +32,6 @@ std::uint64_t hash_of(std::initializer_list<std::string_view> parts) {
   return hash;
 }
 
-// Truncates at a character boundary, so that the result is valid UTF-8.
-std::string_view cut(std::string_view text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  std::size_t end = bytes_max;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-  return text.substr(0, end);
-}
-
 // Messages quote other servers, so they may not be valid UTF-8.
 std::string json_text(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -51,14 +44,7 @@ std::string_view to_string(EventType type) {
 }
 
 std::string kube_time(std::int64_t unix_ms) {
-  using namespace std::chrono;
-  const auto at = floor<seconds>(sys_time<milliseconds>(milliseconds(unix_ms)));
-  const auto day = floor<days>(at);
-  const year_month_day date(day);
-  const hh_mm_ss time(at - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     time.hours().count(), time.minutes().count(), time.seconds().count());
+  return fmt::format("{:%FT%TZ}", fmt::gmtime(unix_ms / 1000));
 }
 
 std::string event_name(const ObjectReference& about, const Event& event) {
@@ -84,7 +70,7 @@ std::string event_json(const ObjectReference& about, const Event& event, const R
          {"uid", about.uid}}},
        {"type", to_string(event.type)},
        {"reason", event.reason},
-       {"message", cut(event.message, kMessageMax)},
+       {"message", utf8_prefix(event.message, kMessageMax)},
        {"source", {{"component", reporter.component}}},
        {"reportingComponent", reporter.component},
        {"reportingInstance", reporter.pod},
@@ -95,7 +81,8 @@ std::string event_json(const ObjectReference& about, const Event& event, const R
 
 std::string event_patch(const Event& event, std::optional<std::int64_t> count,
                         std::int64_t now_ms) {
-  Json patch{{"message", cut(event.message, kMessageMax)}, {"lastTimestamp", kube_time(now_ms)}};
+  Json patch{{"message", utf8_prefix(event.message, kMessageMax)},
+             {"lastTimestamp", kube_time(now_ms)}};
   if (count) patch["count"] = *count;
   return json_text(patch);
 }

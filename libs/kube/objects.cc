@@ -9,6 +9,7 @@
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/watch_reader.h"
+#include "url/url.h"
 
 namespace gantry::kube {
 namespace {
@@ -25,23 +26,6 @@ ApiError malformed(const ApiRequest& request, std::string message) {
           .method = request.method,
           .path = request.path,
           .status = {.message = std::move(message)}};
-}
-
-// Percent-encodes `text`. A continue token can contain any character.
-std::string escaped(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                       c == '-' || c == '_' || c == '.';
-    if (plain) {
-      out += c;
-    } else {
-      out += {'%', kHex[byte >> 4U], kHex[byte & 15U]};
-    }
-  }
-  return out;
 }
 
 std::string apply_query(std::string_view manager) {
@@ -113,8 +97,8 @@ ApiResult<void> Objects::for_each(const std::function<void(const Object&)>& take
 ApiResult<Objects::Page> Objects::page(std::string_view labels, int size, const std::string& next,
                                        const std::stop_token& stop) {
   ApiRequest request{.path = path_ + "?limit=" + std::to_string(size)};
-  if (!labels.empty()) request.path += "&labelSelector=" + escaped(labels);
-  if (!next.empty()) request.path += "&continue=" + escaped(next);
+  if (!labels.empty()) request.path += "&labelSelector=" + url::encoded(labels);
+  if (!next.empty()) request.path += "&continue=" + url::encoded(next);
   const auto body = GANTRY_TRY(client_.call(request, stop));
   const Json json = parse_json(body);
   Page page{.objects = {},

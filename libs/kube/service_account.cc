@@ -3,15 +3,11 @@
 
 #include <unistd.h>
 
-#include <array>
-#include <cerrno>
-#include <cstdio>
 #include <cstdlib>
-#include <cstring>
-#include <memory>
 
 #include "base/ascii.h"
 #include "base/decimal.h"
+#include "base/text_file.h"
 
 namespace gantry::kube {
 namespace {
@@ -19,10 +15,6 @@ namespace {
 constexpr std::size_t kFileBytesMax = 64UL << 10;
 constexpr const char* kHost = "KUBERNETES_SERVICE_HOST";
 constexpr const char* kPort = "KUBERNETES_SERVICE_PORT";
-
-struct CloseFile {
-  void operator()(std::FILE* file) const { std::fclose(file); }
-};
 
 }  // namespace
 
@@ -34,19 +26,7 @@ Environment process_environment() {
 }
 
 Result<std::string> read_small_file(const std::string& path) {
-  const std::unique_ptr<std::FILE, CloseFile> file(std::fopen(path.c_str(), "rbe"));
-  if (!file) return make_error(ErrorCode::kIo, path + ": " + std::strerror(errno));
-  std::string text;
-  std::array<char, 4096> part;
-  while (const std::size_t size = std::fread(part.data(), 1, part.size(), file.get())) {
-    text.append(part.data(), size);
-    if (text.size() > kFileBytesMax) {
-      return make_error(ErrorCode::kCorrupt, path + ": expected at most 64 KiB");
-    }
-  }
-  if (std::ferror(file.get()) != 0) {
-    return make_error(ErrorCode::kIo, path + ": cannot be read");
-  }
+  const auto text = GANTRY_TRY(read_text(path, kFileBytesMax));
   if (trim(text).empty()) return make_error(ErrorCode::kCorrupt, path + ": is empty");
   return std::string(trim(text));
 }

@@ -6,5 +6,5 @@ target_include_directories(gantry_otlp_proto SYSTEM PUBLIC "${CMAKE_CURRENT_BINA
 target_link_libraries(gantry_otlp_proto PUBLIC protobuf::libprotobuf)
 
 gantry_library(NAME otlp SRCS encoder.cc exporter.cc grpc_call.cc
-               DEPS base logging metrics LINK gantry_otlp_proto)
+               DEPS base logging metrics url LINK gantry_otlp_proto)
 target_link_libraries(gantry_otlp PRIVATE PkgConfig::CURL OpenSSL::SSL)

@@ -10,6 +10,7 @@
 
 #include "base/ascii.h"
 #include "base/bytes.h"
+#include "url/url.h"
 
 namespace gantry::otlp {
 namespace {
@@ -43,24 +44,12 @@ CURLcode trust_system_cas(CURL* /*curl*/, void* context, void* /*target*/) {
 }  // namespace
 
 Result<Endpoint> Endpoint::parse(std::string_view text) {
-  Endpoint endpoint;
-  endpoint.uses_tls = !text.starts_with("http://");
-  std::string_view rest = text;
-  if (!endpoint.uses_tls || text.starts_with("https://")) rest.remove_prefix(text.find("//") + 2);
-  if (rest.ends_with('/')) rest.remove_suffix(1);
-  const std::size_t colon = rest.ends_with(']') ? std::string_view::npos : rest.rfind(':');
-  endpoint.port = colon != std::string_view::npos ? rest.substr(colon + 1)
-                  : endpoint.uses_tls             ? "443"
-                                                  : "80";
-  rest = rest.substr(0, colon);
-  endpoint.host =
-      rest.starts_with('[') && rest.ends_with(']') ? rest.substr(1, rest.size() - 2) : rest;
-  if (endpoint.host.empty() || endpoint.host.contains('/') || endpoint.port.empty() ||
-      endpoint.port.find_first_not_of("0123456789") != std::string::npos) {
+  const auto parsed = url::parse((text.contains("://") ? "" : "https://") + std::string(text));
+  if (!parsed || !parsed->is_origin()) {
     return make_error(ErrorCode::kInvalidArgument,
                       fmt::format("'{}': expected http://host:port or https://host:port", text));
   }
-  return endpoint;
+  return Endpoint{parsed->origin(), parsed->scheme == "https"};
 }
 
 Result<void> call_grpc(const Endpoint& endpoint, std::string_view path, const Headers& headers,
@@ -80,9 +69,7 @@ Result<void> call_grpc(const Endpoint& endpoint, std::string_view path, const He
   std::string body(kPrefixBytes, '\0');
   store_be<std::uint32_t>(body.data() + 1, static_cast<std::uint32_t>(message.size()));
   body.append(message);
-  const std::string host = endpoint.host.contains(':') ? "[" + endpoint.host + "]" : endpoint.host;
-  const std::string url =
-      fmt::format("{}://{}:{}{}", endpoint.uses_tls ? "https" : "http", host, endpoint.port, path);
+  const std::string url = endpoint.origin + std::string(path);
   GrpcStatus status;
   CURL* const curl = handle.get();
   curl_easy_setopt(curl, CURLOPT_URL, url.c_str());

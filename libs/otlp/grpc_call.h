@@ -13,9 +13,8 @@
 namespace gantry::otlp {
 
 struct Endpoint {
-  std::string host;  // an IPv6 address without brackets
-  std::string port;
-  bool uses_tls = true;  // with a certificate for `host` from one of the system's CAs
+  std::string origin;    // SCHEME://HOST[:PORT]
+  bool uses_tls = true;  // with a certificate for the host from one of the system's CAs
 
   // "http://host:port", "https://host:port" or "host:port". The port defaults to the scheme's.
   static Result<Endpoint> parse(std::string_view text);

@@ -6,7 +6,6 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <ranges>
 #include <sstream>
@@ -25,16 +24,6 @@ std::string environment_value(const char* name) {
 }
 
 std::string without_blanks(std::string_view text) { return std::string(trim(text, " \t")); }
-
-Result<std::string> read_decoded(const std::string& path) {
-  std::ifstream file(path);
-  if (!file) return make_error(ErrorCode::kNotFound, path + " cannot be read");
-  std::ostringstream bytes;
-  bytes << file.rdbuf();
-  auto text = decode_text(std::move(bytes).str());
-  if (!text) return make_error(text.error().code, path + ": " + text.error().message);
-  return text;
-}
 
 // Quotes protect blanks, except before another option: Compose files often quote the whole list.
 std::vector<std::string> split_java_options(std::string_view text, bool has_comments) {
@@ -69,7 +58,7 @@ Result<void> add_java_options(const std::string& origin, const std::vector<std::
         return make_error(ErrorCode::kInvalidArgument, origin + ": option files nest too deeply");
       }
       const std::string path = word.starts_with('@') ? word.substr(1) : value;
-      const auto text = read_decoded(path);
+      const auto text = read_text(path);
       if (!text) return make_error(text.error().code, origin + ": " + text.error().message);
       GANTRY_TRY(add_java_options(path, split_java_options(*text, true), out, depth + 1));
     }
@@ -98,7 +87,7 @@ Result<ExternalSettings> read_java_properties(const std::vector<std::string>& ar
 }
 
 Result<ExternalSettings> read_proxy_file(const std::string& path) {
-  const auto text = GANTRY_TRY(read_decoded(path));
+  const auto text = GANTRY_TRY(read_text(path));
   try {
     const auto object = nlohmann::json::parse(text, nullptr, true, /*ignore_comments=*/true);
     if (!object.is_object()) {

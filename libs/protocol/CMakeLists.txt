@@ -11,6 +11,6 @@ gantry_library(NAME protocol
        header_shape.cc request_run.cc reset_offset.cc rocketmq_header.cc route_data.cc send_answer.cc
        static_topic.cc subscription_data.cc
        subscription_group_config.cc tags.cc timer_bodies.cc topic_config.cc topic_list.cc
-       incidents.cc quota.cc sites.cc summaries.cc tier_status.cc topic_queue_mapping.cc topic_stats_table.cc zlib_stream.cc
+       incidents.cc quota.cc sites.cc summaries.cc tier_status.cc topic_queue_mapping.cc topic_stats_table.cc
   DEPS base
   LINK ZLIB::ZLIB ${GANTRY_LZ4} ${GANTRY_ZSTD})

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/utf8.h"
 #include "protocol/command.h"
 #include "protocol/json_escape.h"
 
@@ -25,13 +26,6 @@ char* put_decimal(char* at, std::int64_t value) {
   if (value < 0 || value > 9) return std::to_chars(at, at + kNumberBytes, value).ptr;
   *at = static_cast<char>('0' + value);
   return at + 1;
-}
-
-// Truncates `text` to at most `size` bytes without splitting a UTF-8 sequence.
-std::string_view cut(std::string_view text, std::size_t size) {
-  if (text.size() <= size) return text;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size;
-  return text.substr(0, size);
 }
 
 char* put_frame_begin(char* at, std::int32_t code) {
@@ -109,7 +103,7 @@ void ResponseWriter::remark(std::string_view text) {
     return;
   }
   flush();
-  append_string(out_, cut(text, kRemarkBytesMax));
+  append_string(out_, utf8_prefix(text, kRemarkBytesMax));
 }
 
 void ResponseWriter::finish(std::size_t body_size) {
@@ -136,7 +130,7 @@ void encode(const Command& command, std::string& out) {
   out.append(piece.data(), put_decimal(put_raw(at, "\",\"opaque\":"), command.opaque));
   if (command.remark) {
     out += ",\"remark\":";
-    append_string(out, cut(*command.remark, kRemarkBytesMax));
+    append_string(out, utf8_prefix(*command.remark, kRemarkBytesMax));
   }
   out.append(piece.data(), put_header_end(piece.data(), command.version));
   set_lengths(out, begin, command.body.size());

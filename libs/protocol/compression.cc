@@ -144,4 +144,21 @@ Result<std::string> decompress(Compression method, std::string_view bytes, std::
   return make_error(ErrorCode::kUnsupported, "unknown compression");
 }
 
+std::string deflated(std::string_view bytes, Deflate format) {
+  constexpr int kGzipWindow = MAX_WBITS + 16;
+  z_stream stream{};
+  deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED,
+               format == Deflate::kGzip ? kGzipWindow : MAX_WBITS, MAX_MEM_LEVEL,
+               Z_DEFAULT_STRATEGY);
+  std::string packed(deflateBound(&stream, bytes.size()), '\0');
+  stream.next_in = const_cast<Bytef*>(reinterpret_cast<const Bytef*>(bytes.data()));
+  stream.avail_in = static_cast<uInt>(bytes.size());
+  stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+  stream.avail_out = static_cast<uInt>(packed.size());
+  deflate(&stream, Z_FINISH);
+  packed.resize(stream.total_out);
+  deflateEnd(&stream);
+  return packed;
+}
+
 }  // namespace gantry::protocol

@@ -22,4 +22,8 @@ bool is_too_large_to_decompress(const Error& error);
 // Fails with kCorrupt if the stream is invalid or incomplete, or expands to more than `bytes_max`.
 Result<std::string> decompress(Compression method, std::string_view bytes, std::size_t bytes_max);
 
+enum class Deflate : std::uint8_t { kZlib, kGzip };
+// decompress() reads both formats as Compression::kZlib.
+std::string deflated(std::string_view bytes, Deflate format = Deflate::kZlib);
+
 }  // namespace gantry::protocol

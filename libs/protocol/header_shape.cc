@@ -5,9 +5,9 @@
 #include <bit>
 #include <cstring>
 
+#include "base/utf8.h"
 #include "protocol/json_scan.h"
 #include "protocol/json_unescape.h"
-#include "protocol/utf8.h"
 
 namespace gantry::protocol {
 namespace {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/json_escape.h"
 
+#include "base/utf8.h"
 #include "protocol/json_scan.h"
-#include "protocol/utf8.h"
 
 namespace gantry::protocol {
 namespace {

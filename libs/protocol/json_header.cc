@@ -11,10 +11,10 @@
 
 #include "base/bytes.h"
 #include "base/decimal.h"
+#include "base/utf8.h"
 #include "protocol/json_number.h"
 #include "protocol/json_scan.h"
 #include "protocol/json_unescape.h"
-#include "protocol/utf8.h"
 
 namespace gantry::protocol {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <utility>
 
+#include "base/utf8.h"
 #include "protocol/json_number.h"
 #include "protocol/json_scan.h"
 #include "protocol/json_unescape.h"
-#include "protocol/utf8.h"
 
 namespace gantry::protocol {
 

@@ -6,8 +6,8 @@
 #include "base/crc32.h"
 #include "protocol/body_fields.h"
 #include "protocol/codes.h"
+#include "protocol/compression.h"
 #include "protocol/register_broker_packed.h"
-#include "protocol/zlib_stream.h"
 
 namespace gantry::protocol {
 namespace {
@@ -29,7 +29,7 @@ void describe(F& f, T& t) {
 Result<std::string> RegisterBrokerBody::encode(bool compressed, std::int32_t version) const {
   if (!compressed) return encode_body(*this);
   const auto packed = GANTRY_TRY(pack_register_broker(*this, version));
-  return zlib_deflate(packed);
+  return deflated(packed);
 }
 
 Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, bool compressed,
@@ -39,8 +39,8 @@ Result<RegisterBrokerBody> RegisterBrokerBody::decode(std::string_view body, boo
     GANTRY_TRY(check_capacity_to_decode(body, 0, room_bytes));
     return decode_body<RegisterBrokerBody>("RegisterBrokerBody", body);
   }
-  const auto packed =
-      GANTRY_TRY(zlib_inflate(body, std::min(kRegisterBodyBytesMax, room_bytes / kCopiesOfText)));
+  const auto packed = GANTRY_TRY(decompress(
+      Compression::kZlib, body, std::min(kRegisterBodyBytesMax, room_bytes / kCopiesOfText)));
   return unpack_register_broker(packed, version, room_bytes);
 }
 

@@ -4,9 +4,7 @@
 #include <sys/prctl.h>
 
 #include <cstdlib>
-#include <fstream>
 #include <random>
-#include <sstream>
 #include <string_view>
 
 #include "base/text_file.h"
@@ -15,16 +13,8 @@ namespace gantry::secrets {
 
 Result<std::vector<std::string>> read_lines(const std::string& path) {
   forbid_core_files();
-  std::ifstream in(path);
-  if (!in) return make_error(ErrorCode::kNotFound, path + " cannot be read");
-  std::ostringstream bytes;
-  bytes << in.rdbuf();
-  const auto text = decode_text(std::move(bytes).str());
-  if (!text) return make_error(text.error().code, path + ": " + text.error().message);
-  std::vector<std::string> lines = split_lines(*text);
-  std::erase_if(lines, [](const std::string& line) {
-    return line.find_first_not_of(" \t") == std::string::npos;
-  });
+  const auto text = GANTRY_TRY(read_text(path));
+  std::vector<std::string> lines = split_lines(text);
   if (lines.empty()) return make_error(ErrorCode::kInvalidArgument, path + " is empty");
   return lines;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/text_file.h"
 #include "errors/cause.h"
 #include "protocol/body_codec.h"
 #include "tier/segment_format.h"
@@ -26,8 +27,8 @@ void describe(F& f, T& t) {
 
 // An operator may have written it with any editor.
 Result<std::string> read_owner(bucket::Bucket& bucket) {
-  auto owner = GANTRY_TRY(bucket.get(kOwnerObject));
-  if (owner.starts_with("\xEF\xBB\xBF")) owner.erase(0, 3);
+  const auto bytes = GANTRY_TRY(bucket.get(kOwnerObject));
+  const auto owner = decode_text(bytes).value_or(bytes);
   return owner.substr(0, std::min<std::size_t>(owner.find_first_of("\r\n\t /"), 100));
 }
 

@@ -17,10 +17,8 @@ namespace {
 
 // Returns the first non-blank line, as the servers do for the mounted file, or an empty string.
 std::string first_line_of(const std::string& value) {
-  for (const std::string& line : split_lines(decode_text(value).value_or(""))) {
-    if (line.find_first_not_of(" \t") != std::string::npos) return line;
-  }
-  return {};
+  const auto lines = split_lines(decode_text(value).value_or(""));
+  return lines.empty() ? "" : lines.front();
 }
 
 bool lacks_user(client::Broker& leader, const std::string& name) {

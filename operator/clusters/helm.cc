@@ -10,7 +10,7 @@
 #include "base/base64.h"
 #include "json/fields.h"
 #include "operator/clusters/installer.h"
-#include "operator/clusters/subprocess.h"
+#include "process/subprocess.h"
 
 namespace gantry::ops {
 namespace {
@@ -156,11 +156,11 @@ Result<std::string> HelmProgram::run_in(const std::string& directory, const Helm
   arguments.push_back("--namespace=" + target.name_space);
   arguments.push_back("--timeout=" + std::to_string(config_.helm_timeout_ms) + "ms");
   // With its default rate limit, Helm spends most of its time waiting.
-  return run_program({.arguments = std::move(arguments),
-                      .environment = {"HOME=" + directory,
-                                      "KUBECONFIG=" + directory + "/kubeconfig", "HELM_QPS=50"},
-                      .directory = directory,
-                      .cancelled = target.cancelled});
+  return process::run_program(
+      {.arguments = std::move(arguments),
+       .environment = {"HOME=" + directory, "KUBECONFIG=" + directory + "/kubeconfig",
+                       "HELM_QPS=50"},
+       .cancelled = target.cancelled});
 }
 
 }  // namespace gantry::ops

@@ -2,10 +2,9 @@
 #include "operator/clusters/release.h"
 
 #include <yaml-cpp/yaml.h>
-#include <zlib.h>
 
 #include <algorithm>
-#include <cctype>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <cstdlib>
 #include <optional>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "json/fields.h"
 #include "json/parse.h"
 #include "kube/pods.h"
+#include "protocol/compression.h"
 
 namespace gantry::ops {
 namespace {
@@ -21,48 +21,14 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr std::size_t kReleaseBytesMax = 16UL << 20;
-constexpr std::size_t kInflateStep = 64UL << 10;
-constexpr int kGzipWindow = 16 + MAX_WBITS;
-
-std::optional<std::string> gunzip(std::string packed) {
-  z_stream stream{};
-  if (inflateInit2(&stream, kGzipWindow) != Z_OK) return std::nullopt;
-  stream.next_in = reinterpret_cast<Bytef*>(packed.data());
-  stream.avail_in = static_cast<uInt>(packed.size());
-  std::string text;
-  int state = Z_OK;
-  while (state == Z_OK && text.size() < kReleaseBytesMax) {
-    const std::size_t at = text.size();
-    text.resize(at + kInflateStep);
-    stream.next_out = reinterpret_cast<Bytef*>(text.data() + at);
-    stream.avail_out = kInflateStep;
-    state = inflate(&stream, Z_NO_FLUSH);
-    text.resize(text.size() - stream.avail_out);
-  }
-  inflateEnd(&stream);
-  return state == Z_STREAM_END ? std::optional(std::move(text)) : std::nullopt;
-}
-
-std::string gzip(std::string text) {
-  z_stream stream{};
-  deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kGzipWindow, MAX_MEM_LEVEL,
-               Z_DEFAULT_STRATEGY);
-  std::string packed(deflateBound(&stream, text.size()), '\0');
-  stream.next_in = reinterpret_cast<Bytef*>(text.data());
-  stream.avail_in = static_cast<uInt>(text.size());
-  stream.next_out = reinterpret_cast<Bytef*>(packed.data());
-  stream.avail_out = static_cast<uInt>(packed.size());
-  deflate(&stream, Z_FINISH);
-  packed.resize(stream.total_out);
-  deflateEnd(&stream);
-  return packed;
-}
 
 // The value is base64-encoded twice: by Helm, and then by Kubernetes.
 std::optional<std::string> unpack_release(const kube::Object& secret) {
   const auto encoded = from_base64(text_at(parse_json(secret.json), "/data/release"));
   const auto packed = encoded ? from_base64(*encoded) : std::nullopt;
-  return packed ? gunzip(*packed) : std::nullopt;
+  auto text =
+      protocol::decompress(protocol::Compression::kZlib, packed.value_or(""), kReleaseBytesMax);
+  return text ? std::optional(*std::move(text)) : std::nullopt;
 }
 
 // The limits guard against a forged release, whose YAML aliases can form cycles.
@@ -98,7 +64,7 @@ std::string node_text(const YAML::Node& root, const std::vector<std::string>& ke
 }
 
 std::string plural_of(std::string kind) {
-  for (char& c : kind) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  boost::to_lower(kind);
   return kind.ends_with('y') ? kind.substr(0, kind.size() - 1) + "ies" : kind + "s";
 }
 
@@ -255,7 +221,9 @@ Result<void> ReleaseReader::mark_failed(const Release& revision, const std::stop
   release["info"]["description"] = "Interrupted";
   const Json patch{
       {"metadata", {{"resourceVersion", secret->version}, {"labels", {{"status", "failed"}}}}},
-      {"data", {{"release", to_base64(to_base64(gzip(release.dump())))}}}};
+      {"data",
+       {{"release",
+         to_base64(to_base64(protocol::deflated(release.dump(), protocol::Deflate::kGzip)))}}}};
   secret = secrets_.merge(revision.secret, patch.dump(), stop);
   if (!secret) return make_error(ErrorCode::kUnavailable, secret.error().describe());
   return {};

@@ -83,9 +83,7 @@ std::string defect_of(const NeededSecret& secret, const SecretValues& values) {
   for (const std::string& key : secret.keys) {
     const std::string value = value_or_empty(values, key);
     if (is_blank(value)) return "lacks the key " + key;
-    const auto is_short = [](const std::string& line) {
-      return !line.empty() && line.size() < kTokenBytesMin;
-    };
+    const auto is_short = [](const std::string& line) { return line.size() < kTokenBytesMin; };
     if ((key == "secret" || key == "http-token") &&
         std::ranges::any_of(split_lines(value), is_short))
       return fmt::format("needs at least {} characters on each line of {}", kTokenBytesMin, key);

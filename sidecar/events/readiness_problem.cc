@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/not_ready.h"
+#include "base/utf8.h"
 #include "errors/cause.h"
 
 namespace gantry::sidecar {
@@ -55,11 +56,7 @@ constexpr std::string_view kSeeTheLog = "See the log of the broker (kubectl logs
 
 // Shortens `text` at a UTF-8 character boundary and ends it with a period.
 std::string sentence_of(std::string text) {
-  if (text.size() > kCauseMax) {
-    std::size_t end = kCauseMax;
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-    text = text.substr(0, end) + "…";
-  }
+  if (text.size() > kCauseMax) text = std::string(utf8_prefix(text, kCauseMax)) + "…";
   return text + (text.ends_with('.') ? " " : ". ");
 }
 

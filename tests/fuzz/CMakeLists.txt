@@ -46,7 +46,6 @@ gantry_fuzzer(NAME access_fuzz SRCS access_fuzz.cc ../../cli/acl/plain_acl.cc ..
               DEPS access json protocol LINK fmt::fmt yaml-cpp)
 gantry_fuzzer(NAME history_fuzz SRCS history_fuzz.cc ../../broker/messaging/history/history_batch.cc DEPS base LINK fmt::fmt)
 gantry_fuzzer(NAME tls_fuzz SRCS tls_fuzz.cc DEPS sim tls)
-gantry_fuzzer(NAME http_request_fuzz SRCS http_request_fuzz.cc DEPS http LINK PkgConfig::HTTPLIB)
 gantry_fuzzer(NAME http2_fuzz SRCS http2_fuzz.cc DEPS grpc_server)
 foreach(name grpc_admin_fuzz grpc_port_fuzz grpc_request_fuzz request_fuzz)
   gantry_fuzzer(NAME ${name} SRCS ${name}.cc DEPS broker_app namesrv_app)

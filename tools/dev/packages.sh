@@ -7,7 +7,7 @@ build_tools=(ca-certificates git ninja-build g++ pkg-config ccache mold protobuf
 build_libraries=(
   libboost-dev libssl-dev libyaml-cpp-dev libprotobuf-dev prometheus-cpp-dev
   libcpp-httplib-dev libspdlog-dev libfmt-dev libcli11-dev nlohmann-json3-dev libisal-dev zlib1g-dev
-  liblz4-dev libzstd-dev libnghttp2-dev libcurl4-openssl-dev
+  liblz4-dev libzstd-dev libnghttp2-dev libcurl4-openssl-dev libutf8proc-dev libpugixml-dev
 )
 run_packages=("${build_tools[@]}" "${build_libraries[@]}") # enough for ./dev run
 build_tools+=(protobuf-compiler-grpc)                       # these two are for the operator

@@ -73,8 +73,7 @@ Result<void> edit(io::FileSystem& files, const config::Inputs& inputs,
   const std::string target = without_links(path);
   auto text = io::read_file(files, target, kFileBytesMax);
   if (!text) return std::unexpected(text.error());
-  // NUL bytes indicate a UTF-16 file. Convert it to UTF-8, in which it is also written back.
-  if (text->contains('\0')) text = decode_text(*std::move(text));
+  text = decode_text(*text);  // the file is written back as UTF-8
   if (!text) return std::unexpected(text.error());
   const std::string before = *text;
   for (const config::Entry& entry : entries) {

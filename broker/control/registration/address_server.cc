@@ -27,9 +27,7 @@ Result<std::vector<std::string>> fetch_addresses(const std::string& host_port,
   if (response.status != 200) {
     return make_error(ErrorCode::kUnavailable, fmt::format("HTTP status {}", response.status));
   }
-  const auto text = GANTRY_TRY(decode_text(response.body));
-  const auto lines =
-      split_lines(text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size())));
+  const auto lines = split_lines(response.body);
   const std::string line = lines.empty() ? "" : lines.front();
   std::vector<std::string> addresses = config::split_list(line);
   const auto is_address = [](const std::string& one) {

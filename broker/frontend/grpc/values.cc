@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "grpc_server/grpc_frames.h"
 #include "protocol/json_escape.h"
 #include "protocol/light_queue.h"
-#include "protocol/utf8.h"
 
 namespace gantry::broker::grpc {
 namespace {
@@ -152,7 +152,7 @@ std::string as_utf8(std::string_view text) {
   std::string out(text);
   if (protocol::is_plain_json_text(text)) return out;  // ASCII, checked many bytes at a time
   for (char *at = out.data(), *const end = at + out.size(); at != end;) {
-    const std::size_t size = protocol::utf8_sequence_size(at, end);
+    const std::size_t size = utf8_sequence_size(at, end);
     if (size == 0) *at = '?';
     at += size;
   }

@@ -2,6 +2,7 @@
 #include "broker/frontend/http/broker_metrics.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <cctype>
 #include <chrono>
 #include <map>
@@ -35,12 +36,7 @@ using metrics::Labels;
 using metrics::MetricSpec;
 using metrics::MetricType;
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return out;
-}
+std::string lower(std::string_view text) { return boost::to_lower_copy(std::string(text)); }
 
 std::string flag(bool value) { return value ? "true" : "false"; }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/decimal.h"
+#include "base/utf8.h"
 #include "broker/common/retry_topics.h"
 #include "protocol/message_id.h"
 #include "protocol/properties.h"
@@ -73,10 +74,8 @@ bool MessageCopy::has_id_or_key(std::string_view word) const {
 }
 
 std::string excerpt(std::string_view text) {
-  std::size_t size = 200;
-  if (text.size() <= size) return std::string(text);
-  while (size > 0 && (static_cast<std::uint8_t>(text[size]) & 0xC0U) == 0x80) --size;
-  return std::string(text.substr(0, size)) + "...";
+  const std::string start(utf8_prefix(text, 200));
+  return start.size() < text.size() ? start + "..." : start;
 }
 
 std::string duration_text(std::int64_t ms) {

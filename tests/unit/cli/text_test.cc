@@ -7,6 +7,7 @@
 #include <ctime>
 
 #include "base/base64.h"
+#include "base/utf8.h"
 
 namespace gantry::cli {
 namespace {

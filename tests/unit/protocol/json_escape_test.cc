@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "base/utf8.h"
 #include "protocol/json_scan.h"
-#include "protocol/utf8.h"
 
 namespace gantry::protocol {
 namespace {

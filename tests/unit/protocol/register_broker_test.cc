@@ -7,7 +7,7 @@
 #include "base/bytes.h"
 #include "base/crc32.h"
 #include "protocol/codes.h"
-#include "protocol/zlib_stream.h"
+#include "protocol/compression.h"
 #include "tests/unit/protocol/body_test_util.h"
 
 namespace gantry::protocol {
@@ -128,7 +128,7 @@ TEST(RegisterBroker, BodiesOfMoreTopicsOrBytesThanAnyClusterHasAreRefused) {
     out += version + std::string(4, '\0');
     store_be(out.data() + out.size() - 4, topics);
     out.resize(size);
-    return RegisterBrokerBody::decode(zlib_deflate(out).value(), true, kVersion);
+    return RegisterBrokerBody::decode(deflated(out), true, kVersion);
   };
   const auto many = packed(kRegisterTopicsMax + 1, 1000);
   ASSERT_FALSE(many);
@@ -151,7 +151,7 @@ TEST(RegisterBroker, PlainBodyOfRelease4) {
 TEST(RegisterBroker, CompressedLayout) {
   const std::string stream = sample_body().encode(true, kRelease4).value();
   EXPECT_EQ(static_cast<unsigned char>(stream[0]), 0x78);  // zlib, not raw deflate
-  const std::string packed = zlib_inflate(stream, 1 << 20).value();
+  const std::string packed = decompress(Compression::kZlib, stream, 1 << 20).value();
   const std::string version = sample_body().topic_configs.data_version.to_json();
   EXPECT_EQ(load_be<std::uint32_t>(packed.data()), version.size());
   EXPECT_EQ(packed.substr(4, version.size()), version);
@@ -169,9 +169,9 @@ TEST(RegisterBroker, DamagedCompressedBodies) {
   for (std::size_t size = 0; size < stream.size(); ++size) {
     EXPECT_FALSE(RegisterBrokerBody::decode(stream.substr(0, size), true, kVersion)) << size;
   }
-  const std::string packed = zlib_inflate(stream, 1 << 20).value();
+  const std::string packed = decompress(Compression::kZlib, stream, 1 << 20).value();
   for (std::size_t size = 0; size < packed.size(); ++size) {
-    const std::string cut = zlib_deflate(packed.substr(0, size)).value();
+    const std::string cut = deflated(packed.substr(0, size));
     EXPECT_FALSE(RegisterBrokerBody::decode(cut, true, kVersion)) << size;
   }
 }
@@ -201,14 +201,14 @@ TEST(RegisterBroker, ResponseRoundTrip) {
 TEST(Zlib, RoundTripAndLimit) {
   for (const std::size_t size : {0U, 1U, 4095U, 4096U, 4097U, 100000U}) {
     const std::string text(size, 'x');
-    const Result<std::string> stream = zlib_deflate(text);
+    const Result<std::string> stream = deflated(text);
     ASSERT_TRUE(stream);
-    EXPECT_EQ(zlib_inflate(*stream, size + 1), text);
+    EXPECT_EQ(decompress(Compression::kZlib, *stream, size + 1), text);
     if (size == 0) continue;
-    EXPECT_FALSE(zlib_inflate(*stream, size - 1)) << size;
+    EXPECT_FALSE(decompress(Compression::kZlib, *stream, size - 1)) << size;
   }
-  EXPECT_FALSE(zlib_inflate("not zlib", 100));
-  EXPECT_FALSE(zlib_inflate("", 100));
+  EXPECT_FALSE(decompress(Compression::kZlib, "not zlib", 100));
+  EXPECT_FALSE(decompress(Compression::kZlib, "", 100));
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "operator/clusters/subprocess.h"
+#include "process/subprocess.h"
 #include "tests/support/fake_kube_api.h"
 
 namespace gantry::ops {
@@ -53,17 +53,15 @@ TEST(HelmComplaint, IsTheChartsMessageOnOneLine) {
 }
 
 TEST(RunProgram, ReportsOutputFailureAndCancellation) {
-  const kube::test::ScratchDirectory directory;
+  using process::run_program;
   const auto run = [&](const char* script, bool cancelled = false) {
-    return run_program(
-        {{"/bin/sh", "-c", script}, {"A=b"}, directory.path(), [=] { return cancelled; }});
+    return run_program({{"/bin/sh", "-c", script}, {"A=b"}, [=] { return cancelled; }});
   };
   EXPECT_EQ(*run("echo $A$HOME"), "b");
   EXPECT_EQ(run("echo no >&2; exit 1").error().message, "no");
   EXPECT_EQ(run("kill -9 $$").error().code, ErrorCode::kUnavailable);
   EXPECT_EQ(run("exec /bin/sleep 1000", true).error().code, ErrorCode::kBusy);
-  EXPECT_THAT(run_program({{"/absent"}, {}, directory.path()}).error().message,
-              HasSubstr("cannot run /absent"));
+  EXPECT_THAT(run_program({{"/absent"}}).error().message, HasSubstr("cannot run /absent"));
 }
 
 }  // namespace

@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "operator/clusters/subprocess.h"
+#include "process/subprocess.h"
 
 #include <fcntl.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
-#include <fstream>
-#include <iterator>
+#include <cstdio>
+#include <memory>
 #include <optional>
 #include <system_error>
 
-namespace gantry::ops {
+namespace gantry::process {
 namespace {
 
 constexpr int kCancelCheckMs = 100;
@@ -27,13 +29,16 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
-Result<pid_t> spawn(Invocation invocation, const std::string& out, const std::string& err) {
-  constexpr int kWrite = O_WRONLY | O_CREAT | O_TRUNC;
+// A file in memory, so that secrets in a program's output reach no disk.
+using Capture = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
+Capture make_capture() { return {fdopen(memfd_create("output", MFD_CLOEXEC), "r"), std::fclose}; }
+
+Result<pid_t> spawn(Invocation invocation, const Capture& out, const Capture& err) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, out.c_str(), kWrite, S_IRUSR | S_IWUSR);
-  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, err.c_str(), kWrite, S_IRUSR | S_IWUSR);
+  posix_spawn_file_actions_adddup2(&actions, fileno(out.get()), STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, fileno(err.get()), STDERR_FILENO);
   posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
   // The server blocks signals in all its threads, and a child would inherit that.
   posix_spawnattr_t attributes;
@@ -43,9 +48,9 @@ Result<pid_t> spawn(Invocation invocation, const std::string& out, const std::st
   posix_spawnattr_setsigmask(&attributes, &none);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
   pid_t child = 0;
-  const int error = posix_spawn(&child, invocation.arguments.front().c_str(), &actions, &attributes,
-                                pointers_to(invocation.arguments).data(),
-                                pointers_to(invocation.environment).data());
+  const int error = posix_spawnp(&child, invocation.arguments.front().c_str(), &actions,
+                                 &attributes, pointers_to(invocation.arguments).data(),
+                                 pointers_to(invocation.environment).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
   if (error == 0) return child;
@@ -68,9 +73,10 @@ std::optional<int> wait_for_child(pid_t child, const std::function<bool()>& canc
   return killed ? std::nullopt : std::optional(status);
 }
 
-std::string output_in(const std::string& path) {
-  std::ifstream file(path);
-  std::string text(std::istreambuf_iterator<char>(file), {});
+std::string output_in(const Capture& file) {
+  std::string text(static_cast<std::size_t>(lseek(fileno(file.get()), 0, SEEK_END)), '\0');
+  text.resize(static_cast<std::size_t>(
+      std::max<ssize_t>(0, pread(fileno(file.get()), text.data(), text.size(), 0))));
   text.erase(text.find_last_not_of('\n') + 1);
   return text;
 }
@@ -78,8 +84,10 @@ std::string output_in(const std::string& path) {
 }  // namespace
 
 Result<std::string> run_program(const Invocation& invocation) {
-  const std::string out = invocation.directory + "/stdout", err = invocation.directory + "/stderr";
   const std::string& program = invocation.arguments.front();
+  const Capture out = make_capture(), err = make_capture();
+  if (!out || !err)
+    return make_error(ErrorCode::kUnavailable, "cannot capture the output of " + program);
   const auto child = GANTRY_TRY(spawn(invocation, out, err));
   const auto ended = wait_for_child(child, invocation.cancelled);
   if (!ended) return make_error(ErrorCode::kBusy, program + " was interrupted");
@@ -92,4 +100,4 @@ Result<std::string> run_program(const Invocation& invocation) {
   return output_in(out);
 }
 
-}  // namespace gantry::ops
+}  // namespace gantry::process

@@ -8,12 +8,11 @@
 
 #include "base/result.h"
 
-namespace gantry::ops {
+namespace gantry::process {
 
 struct Invocation {
-  std::vector<std::string> arguments{};    // the first is the program's path
+  std::vector<std::string> arguments{};    // the first is the program's path, or a name on the PATH
   std::vector<std::string> environment{};  // KEY=VALUE; nothing is inherited
-  std::string directory{};                 // holds the files that capture its output
   // Polled ten times a second. If it returns true, the program is killed.
   std::function<bool()> cancelled{};
 };
@@ -22,4 +21,4 @@ struct Invocation {
 // fails, kBusy if it is cancelled, or kUnavailable if it cannot start or is killed externally.
 Result<std::string> run_program(const Invocation& invocation);
 
-}  // namespace gantry::ops
+}  // namespace gantry::process
