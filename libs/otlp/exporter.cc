@@ -37,8 +37,7 @@ void Exporter::run(const std::stop_token& stop) const {
     if (exported) {
       kLog.info("the OTLP export works again");
     } else {
-      kLog.warn("the OTLP export to {}:{} failed: {}", options_.collector.host,
-                options_.collector.port, error);
+      kLog.warn("the OTLP export to {} failed: {}", options_.collector.origin, error);
     }
   }
 }

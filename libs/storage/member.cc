@@ -105,8 +105,10 @@ void Member::on_raft_changed() {
 // Members refuse peers below this level, so nobody has to be asked. All later records of the term
 // follow the command, and are applied at that level.
 void Member::raise_to_serving_level() {
-  if (proposals_.feature_level() >= state::kServingLevel) return;
-  proposals_.set_feature_level(state::kServingLevel, [](const Result<void>& done) {
+  // Tests write the stores of older releases with a lower supported level.
+  const std::int32_t level = std::min(state::kServingLevel, parts_.state.supported_level());
+  if (proposals_.feature_level() >= level) return;
+  proposals_.set_feature_level(level, [](const Result<void>& done) {
     if (!done) kLog.error("raising the feature level failed: {}", done.error().message);
   });
 }

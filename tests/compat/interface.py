@@ -181,14 +181,24 @@ def removed(recorded, found):
             if re.sub("=.*", f"={ANY_VALUE}", name) not in found[kind]]
 
 
-@functools.cache
-def current(releases):
-    recorded = [json.loads(path.read_text()) for path in releases.glob("*/interface.json")]
-    with tempfile.TemporaryDirectory(prefix="gantry-compat-") as folder:
-        return interface(Path(folder), [route for one in recorded for route in one["HTTP routes"]])
+def last_word(name):
+    return re.findall(r"[-\w/]+", re.sub(r" (counter|gauge|histogram)$", "", name))[-1]
+
+
+def is_promised(name, release):
+    """Whether the release's user docs show the name, and the changelog has not announced its removal."""
+    word = last_word(name)
+    announced = (ROOT / "CHANGELOG.md").read_text().partition(f"\n## {release.name}")[0].partition("\n### Removed")[2]
+    if re.search(rf"`[^`\n]*(?<![-\w]){re.escape(word)}(?![-\w])[^`\n]*`", announced.partition("\n#")[0]):
+        return False
+    pages = ("README.md", "docs", ":!docs/internals")
+    # Without the history, git fails with another status, and every name counts.
+    return subprocess.run(["git", "-C", ROOT, "grep", "-qwF", "-e", word, release.name, "--", *pages]).returncode != 1
 
 
 def check(release):
     recorded = json.loads((release / "interface.json").read_text())
-    if missing := removed(recorded, current(release.parent)):
+    with tempfile.TemporaryDirectory(prefix="gantry-compat-") as folder:
+        found = interface(Path(folder), recorded["HTTP routes"])
+    if missing := [name for name in removed(recorded, found) if is_promised(name, release)]:
         raise Failure(f"{len(missing)} removed: " + "; ".join(missing))

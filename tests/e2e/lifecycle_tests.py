@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An upgrade from the first released chart, and a broker that hangs."""
+"""An upgrade from the latest released chart, and a broker that hangs."""
 import subprocess
 import tempfile
 from pathlib import Path
@@ -9,7 +9,7 @@ from harness.load import until
 from harness.shell import ROOT, kubectl, kubectl_json, run
 from suite import expect, test
 
-FIRST_RELEASE = "e48fb80"
+RELEASE = "c408a99"
 
 
 @test("lifecycle.a-hung-broker-is-killed-long-before-the-grace-period-of-its-pod")
@@ -26,7 +26,7 @@ def hung():
     until("all pods to be ready", lambda: release.ready("broker", release.BROKERS))
 
 
-@test("lifecycle.upgrade-with-the-values-of-the-first-chart")
+@test("lifecycle.upgrade-with-the-values-of-the-released-chart")
 def reuse_values():
     name = f"{release.NAMESPACE}-first"
 
@@ -38,11 +38,11 @@ def reuse_values():
     kubectl("create", "namespace", name)
     try:
         with tempfile.TemporaryDirectory() as folder:
-            chart = subprocess.run(["git", "-C", ROOT, "archive", FIRST_RELEASE, "charts/gantry"],
+            chart = subprocess.run(["git", "-C", ROOT, "archive", RELEASE, "charts/gantry"],
                                    capture_output=True, check=True)
             subprocess.run(["tar", "-xC", folder], input=chart.stdout, check=True)
             run("helm", "--namespace", name, "install", "old", Path(folder) / "charts/gantry", "--wait", "--set",
-                f"image.tag={release.tag()},namesrv.replicas=1,namesrv.config.shards=1,broker.resources.requests.cpu=20m")
+                f"image.tag={release.tag()},namesrv.replicas=1,security.enabled=false,broker.resources.requests.cpu=20m")
         gantry_in_a_pod("create", "topic", "create", "kept", "--queues", "1")
         gantry_in_a_pod("produce", "produce", "kept", "before the upgrade")
         run("helm", "--namespace", name, "upgrade", "old", release.CHART, "--reuse-values")

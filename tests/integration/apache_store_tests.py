@@ -327,7 +327,7 @@ def grows(context):
         apache.kill()
 
 
-@test("upgrade.timers-of-a-store-that-the-earlier-release-took-over")
+@test("first-release.timers-of-a-store-that-it-took-over")
 def timers_across_an_upgrade(context):
     """Release e48fb80 has no timers, and does not index those of RocketMQ."""
     ours = context.broker("mappedFileSizeCommitLog=67108864")

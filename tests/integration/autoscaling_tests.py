@@ -173,17 +173,3 @@ def scale(context):
     began = time.monotonic()
     until("every set's message", lambda: lags() == [6] * len(groups), 120)
     print(f"a new operator has read all groups on all sets after {time.monotonic() - began:.2f} s")
-
-
-@test("upgrade.a-group-scales-by-lag-on-an-earlier-leader")
-def earlier_leader(context):
-    sets = Scaled(context, "ab", "maxFeatureLevel=18")
-    sets.roll_back("a")
-    sets.tool("topic", "create", "jobs", "--queues", 4)
-    sets.start("ab")
-    sets.declare("workers", "jobs", ratePerReplica=1000, lagPerReplica=10)
-    sets.await_keda("workers")
-    for name in "ab":
-        sets.fill(name, "jobs", 15)
-    sets.expect("workers", messages=30, queues=8, wantedReplicas=3)
-    assert "arrivalsPerSecond" not in sets.figures("workers")

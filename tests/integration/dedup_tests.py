@@ -256,9 +256,6 @@ def earlier_digests(context):
     broker = context.broker()
     broker.binaries = earlier_binaries()
     broker.start()
-    with broker.connect() as client:
-        if "unsupported key" in (client.call(17, {**topic_ext(TOPIC), "attributes": "+dedup=true"}).remark or ""):
-            raise Skip("the earlier release has no deduplication")
     create(broker)
     kinds = ({}, {"traceparent": "1"}, {"IDEMPOTENCY_KEY": "42"})
     first = [send(broker, UNIQ_KEY=str(number), **more) for number, more in enumerate(kinds)]

@@ -2,17 +2,17 @@
 """maxFeatureLevel and `gantry cluster finalize`, with the programs of this build alone."""
 
 import json
+import subprocess
 
 from backup_tests import back_up, filled, restored
-from harness.broker import check_acked, send_ext
+from harness.broker import check_acked
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import gantry
 from harness.wait import until
 
-HELD = 5  # the last level without timers
-TIMER = "TIMER_DELAY_SEC\x011\x02"
+HELD = 19  # the level of the previous release
 
 
 def level_of(member):
@@ -32,11 +32,6 @@ def registered_sets(names):
     return {each["broker"] for each in listed["brokers"]}
 
 
-def send_timer(group):
-    with group.leader().connect() as client:
-        return client.call(310, send_ext("Later", 0, TIMER), b"later")
-
-
 @test("finalize.all-sets-or-none")
 def all_or_none(context):
     names = NameServer(context)
@@ -50,10 +45,7 @@ def all_or_none(context):
     for member in three.members[:2]:
         path = f"/v1/raft/transfer?target={three.uuid(member)}"
         three.until("the transfer", lambda path=path: three.ask_leader("POST", path)[0] == 200)
-        refused = send_timer(three)
-        assert refused.code != 0, refused
-        for words in (f"needs feature level 6, the broker set is at level {HELD}", "gantry cluster finalize", "GTY-405"):
-            assert words in refused.remark, refused
+        assert level_of(member) == HELD
 
     away = three.members[0]
     away.kill()
@@ -79,20 +71,19 @@ def all_or_none(context):
     one.start()  # the key lowers nothing
     for group in (one, three):
         await_level(group, newest)
-        assert send_timer(group).code == 0
 
 
 @test("finalize.a-restored-set-keeps-its-level")
 def restore(context):
-    """A restore records a fork, for which a lone member raises the level on its own."""
-    group, place = Group.of_one(context, "maxFeatureLevel=18"), context.work / "backup"
+    """A restore records a fork, which needs no higher level."""
+    group, place = Group.of_one(context, f"maxFeatureLevel={HELD}"), context.work / "backup"
     group.start()
     acked = filled(group.leader(), 10)
     back_up(group.leader(), place)
-    copy = restored(context, place, "maxFeatureLevel=18").leader()
+    copy = restored(context, place, f"maxFeatureLevel={HELD}").leader()
     acked.update(filled(copy, 10, "later"))
     check_acked(copy, "T", acked)
-    assert level_of(copy) == 18 and "the fork is not recorded" not in copy.log_text()
+    assert level_of(copy) == HELD and "the fork is not recorded" not in copy.log_text()
 
 
 @test("finalize.by-the-file-that-the-chart-mounts")
@@ -105,8 +96,13 @@ def by_file(context):
     path.unlink()
     group.members[0].kill()
     group.start()
-    assert "gantry cluster finalize" in send_timer(group).remark
-    path.write_text("6")
-    await_level(group, 6)
+    filled(group.leader(), 10)
+    assert level_of(group.leader()) == HELD
     path.write_text("0")
     await_level(group, newest_level(group.leader()))
+
+
+@test("finalize.a-level-that-cannot-be-held-stops-the-start")
+def too_low(context):
+    done = subprocess.run(context.broker(f"maxFeatureLevel={HELD - 1}").command(), capture_output=True, text=True, timeout=60)
+    assert done.returncode != 0 and f"raises every broker set to {HELD}" in done.stdout + done.stderr, done

@@ -176,7 +176,7 @@ def web_pages(context):
     rebound = {"Host": f"site.example:{broker.http_port}"}
     for headers in ({"Origin": "https://site.example"}, {"Origin": "null"}, {"Sec-Fetch-Site": "same-site"},
                     {**rebound, "Origin": f"http://{rebound['Host']}"}):
-        code, answer, _ = broker.request("POST", "/v1/maintenance", headers=headers)
+        code, answer, _ = broker.request("PUT", "/v1/maintenance", headers=headers)
         assert code == 403 and "GTY-115" in answer["error"], (headers, answer)
     assert broker.request("GET", "/v1/members", headers=rebound)[0] == 403
     assert broker.request("GET", "/v1/members", headers={"Host": "localhost", "User-Agent": "Mozilla/5.0"})[0] == 200

@@ -64,20 +64,6 @@ def choices(context):
     until("c to leave", lambda: sets.status("global").get("placement", [{}])[-1].get("state") == "leaving")
 
 
-@test("placement-operator.sets-are-chosen-only-after-finalization")
-def not_finalized(context):
-    sets = Sets(context, "ab", "maxFeatureLevel=18")
-    sets.start_operator("ab")
-    sets.wait_until_equipped("ab")
-    sets.apply("global", queues=1, sets=1)
-    assert "gantry cluster finalize" in sets.wait("global", "Refused")
-    sets.tool("topic", "create", "orders", "--broker", "a")
-    assert "gantry cluster finalize" in sets.place("orders", "b", wait=0, status=1)["b"][1]
-    assert (sets.route("global"), sets.route("orders")) == ({}, open_on("a"))
-    sets.tool("cluster", "finalize", "--yes")
-    sets.wait("global", seconds=60)
-
-
 @test("placement-operator.a-new-set-gets-only-the-topics-that-may-grow")
 def new_set(context):
     sets = Sets(context, "ab")
@@ -212,22 +198,6 @@ def scale(context):
     peak = re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{sets.operator.process.pid}/status").read_text())
     print(f"the new set is open after {time.monotonic() - began:.0f} s; the operator's peak is {int(peak[1]) // 1024} MiB")
     assert len(sets["f"].must(43).body.split(b"@g")) == len(topics) + 1
-
-
-@test("upgrade.a-topic-stays-ready-while-an-earlier-leader-cannot-say-whether-it-may-grow")
-def earlier_leader(context):
-    sets = Sets(context, "a", "maxFeatureLevel=18")
-    sets.roll_back("a")
-    sets.start_operator("a")
-    sets.apply("orders", queues=2)
-    sets.wait("orders")
-    use(sets, "a", "orders")
-    sets.add("b")
-    sets.start_operator("ab")
-    sets.apply("orders", queues=3)
-    until("the edit", lambda: sets.status("orders").get("observedGeneration") == 2)
-    sets.wait("orders")
-    assert sets.route("orders") == open_on("a")
 
 
 @test("placement-operator.a-set-that-rejects-messages-is-not-ready")

@@ -15,16 +15,13 @@ from harness.tiered_sets import Site as TieredSite
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
 from tier_tests import SETTINGS, fill_files
-from upgrade_tier_tests import offload_step, require_tiered_storage
+from upgrade_tier_tests import offload_step
 
-RESTORABLE_LEVEL = 18  # the releases before it do not read the backups of later ones
 
 
 def set_release(member, binaries, level):
-    """The earlier release does not know the key."""
     member.settings = [setting for setting in member.settings if not setting.startswith("maxFeatureLevel=")]
-    if binaries == BINARIES:
-        member.settings.append(f"maxFeatureLevel={level:.0f}")
+    member.settings.append(f"maxFeatureLevel={level:.0f}")
     member.binaries = binaries
 
 
@@ -120,11 +117,8 @@ def single(context):
 @test("upgrade.the-bucket-and-the-backups-go-back")
 def bucket_and_backups(context):
     """The earlier release goes on with the objects that this build has written, and restores them."""
-    require_tiered_storage(context)
     site, place = TieredSite(context), context.work / "backup"
     rolling = RollingSet(context, *SETTINGS, f"tierPlace={PLACE}", NO_CHECKS, inside=site.inside)
-    if rolling.level < RESTORABLE_LEVEL:
-        raise Skip("the earlier release does not read this build's backups")
     group = rolling.group
 
     def copy_everything():
@@ -157,8 +151,6 @@ def bucket_and_backups(context):
 @test("upgrade.two-sites-go-back-after-a-switch")
 def two_sites(context):
     earlier = earlier_binaries()
-    if b"siteName" not in subprocess.check_output([earlier / "gantry-broker", "--print-config"]):
-        raise Skip("the earlier release has no sites")
     east, west = (Site(context, name) for name in ("east", "west"))
     [first] = east.add_set(west, "primary", "forwardAfterStopMillis=0").members
     [second] = west.add_set(east, "standby", "forwardAfterStopMillis=0").members

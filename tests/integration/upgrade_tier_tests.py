@@ -2,19 +2,12 @@
 """Rolling upgrades of a broker set with tiered storage."""
 
 from harness.broker import check_acked
-from harness.rolling import RollingSet, earlier_level
+from harness.rolling import RollingSet
 from harness.runner import Skip, test
 from harness.tiered_sets import PLACE, Site, recovery_point, uploads
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
 from tier_tests import SETTINGS, fill_files, log_of
-
-TIER_LEVEL = 13
-
-
-def require_tiered_storage(context):
-    if earlier_level(context) < TIER_LEVEL:
-        raise Skip("the earlier release has no tiered storage")
 
 
 def offload_step(rolling, step, level=None):
@@ -36,7 +29,6 @@ def offload_step(rolling, step, level=None):
 @test("upgrade.with-tiered-storage")
 def with_tiered_storage(context):
     """Each release reads the other's segments, also after a rollback. A restore from the bucket has every message."""
-    require_tiered_storage(context)
     site = Site(context)
     rolling = RollingSet(context, *SETTINGS, f"tierPlace={PLACE}", NO_CHECKS, inside=site.inside)
     group = rolling.group

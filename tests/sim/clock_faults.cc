@@ -16,7 +16,7 @@ constexpr std::int64_t kSlackMs = 100;  // leaders that agree within 10 ms corre
 void ClockFaults::begin(std::int64_t until_us) { tick(until_us); }
 
 void ClockFaults::set_a_clock() {
-  if (!raised_) return;
+  if (!are_steps_written_) return;
   if (wrong_ != nullptr) wrong_->clock.skew_ms = 0;
   auto& nodes = cluster_.nodes();
   wrong_ = nodes[static_cast<std::size_t>(
@@ -31,7 +31,7 @@ void ClockFaults::tick(std::int64_t until_us) {
     if (!node->leading()) continue;
     node->loop().post([this, target = node.get()] {
       if (!target->leading()) return;
-      if (!raised_) return raise(target->storage());
+      if (!are_steps_written_) return await_first_steps();
       check_ages(target->storage());
       store_probe(target->storage());
     });
@@ -39,13 +39,9 @@ void ClockFaults::tick(std::int64_t until_us) {
   cluster_.world.at(kClockTickUs, [this, until_us] { tick(until_us); });
 }
 
-void ClockFaults::raise(storage::Storage& storage) {
-  if (storage.state().feature_level() < state::kClockStepsLevel) {
-    storage.proposals().set_feature_level(state::kClockStepsLevel, [](const Result<void>&) {});
-  } else if (!raising_) {
-    raising_ = true;
-    cluster_.world.at(kStepsWrittenUs, [this] { raised_ = true; });
-  }
+void ClockFaults::await_first_steps() {
+  if (!std::exchange(is_awaiting_, true))
+    cluster_.world.at(kStepsWrittenUs, [this] { are_steps_written_ = true; });
 }
 
 void ClockFaults::store_probe(storage::Storage& storage) {

@@ -28,15 +28,15 @@ class ClockFaults {
     std::int64_t store_ms, at_us;
   };
   void tick(std::int64_t until_us);
-  void raise(storage::Storage& storage);
+  void await_first_steps();
   void store_probe(storage::Storage& storage);
   void check_ages(storage::Storage& storage) const;
 
   Cluster& cluster_;
   Node* wrong_ = nullptr;
-  // The feature level is such that steps are written down, and those from before are.
+  // The first leader has recorded the steps of its clock.
   bool raised_ = false;
-  bool raising_ = false;
+  bool is_awaiting_ = false;
   std::deque<Probe> probes_;
 };
 

@@ -139,7 +139,7 @@ void Cluster::produce() {
   }
   if (target == nullptr) return;
   target->loop().post([this, target] {
-    if (!target->leading() || !is_ready_for_topics(target->storage())) return;
+    if (!target->leading()) return;
     if (options.known_topic && target->storage().state().topics().find(kTopic) == nullptr) {
       return target->storage().proposals().put_topics({topic_config(std::string(kTopic), kQueues)},
                                                       [](const Result<void>&) {});
@@ -169,17 +169,9 @@ void Cluster::produce() {
   });
 }
 
-// Tiered storage needs its feature level, and the begin of every topic.
-bool Cluster::is_ready_for_topics(storage::Storage& storage) const {
-  if (!options.tiered || storage.state().feature_level() >= state::kTierSettingsLevel) return true;
-  storage.proposals().set_feature_level(state::kTierSettingsLevel, [](const Result<void>&) {});
-  return false;
-}
-
 // As brokers do, a message may follow its topic's creation before that is committed.
 std::string Cluster::topic_of_next_message(storage::Storage& storage) {
   if (!options.topics_again || world.one_in(2)) return std::string(kTopic);
-  if (storage.state().feature_level() < state::kTopicBeginsLevel) return std::string(kTopic);
   std::string name = fmt::format("again{}", world.random(kTopicsAgain));
   if (storage.proposals().find_topic(name) == nullptr) {
     storage.proposals().put_topics({topic_config(name, kQueues)}, [](const Result<void>&) {});
@@ -187,17 +179,12 @@ std::string Cluster::topic_of_next_message(storage::Storage& storage) {
   return name;
 }
 
-// The next message makes the topic again. Until members know where topics begin, old messages may
-// come back, and so none is deleted.
+// The next message makes the topic again. The first call finalizes the upgrade, as brokers do when
+// they know each other (broker/control/replication/feature_level.h).
 void Cluster::change_topics(storage::Storage& storage) {
   const auto ignore = [](const Result<void>&) {};
-  const std::int32_t level = options.lites    ? state::kSafeDefaultsLevel
-                             : options.pops   ? state::kPopLevel
-                             : options.timers ? state::kTimersLevel
-                                              : state::kTopicBeginsLevel;
-  if (storage.state().feature_level() < level) {
-    return storage.proposals().set_feature_level(level, ignore);
-  }
+  if (storage.state().feature_level() < state::kSupportedFeatureLevel)
+    return storage.proposals().set_feature_level(state::kSupportedFeatureLevel, ignore);
   storage.proposals().delete_topics({fmt::format("again{}", world.random(kTopicsAgain))}, ignore);
 }
 
@@ -205,7 +192,7 @@ void Cluster::change_state() {
   Node* target = leader();
   if (target == nullptr) return;
   target->loop().post([this, target] {
-    if (!target->leading() || !is_ready_for_topics(target->storage())) return;
+    if (!target->leading()) return;
     if (options.topics_again && world.one_in(3)) return change_topics(target->storage());
     const auto ignore = [](const Result<void>&) {};
     switch (world.random(options.subscriptions ? 5 : 3)) {
@@ -230,14 +217,10 @@ void Cluster::change_state() {
   });
 }
 
-// Consumer groups come and go, and subscribe to topics that may exist. The level is what brokers
-// raise when they know each other, see broker/control/replication/feature_level.
+// Consumer groups come and go, and subscribe to topics that may exist.
 void Cluster::change_groups(storage::Storage& storage) {
   const auto ignore = [](const Result<void>&) {};
   state::Proposals& proposals = storage.proposals();
-  if (storage.state().feature_level() < state::kSubscriptionsLevel) {
-    return proposals.set_feature_level(state::kSubscriptionsLevel, ignore);
-  }
   protocol::SubscriptionGroupConfig config;
   config.group_name = fmt::format("group{}", world.random(5));
   if (proposals.find_group(config.group_name) == nullptr) {

@@ -132,7 +132,6 @@ class Node final : private storage::CommitObserver,
             std::span<const io::Slice> bytes) override;
   void send_repair(const raft::MemberId& to, const replog::RepairMessage& message,
                    std::string_view bytes) override;
-  std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
   void on_committed(LogPosition position) override;
   void on_leading(Term term) override;
   void on_following() override;
@@ -214,7 +213,6 @@ class Cluster {
     std::string bytes;
   };
 
-  bool is_ready_for_topics(storage::Storage& storage) const;
   std::string topic_of_next_message(storage::Storage& storage);
   void compare(Node& node, LogPosition from, LogPosition to);
   void compare_queues(Node& one, Node& other);

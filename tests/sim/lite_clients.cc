@@ -40,7 +40,6 @@ void LiteClients::make_topic() {
   if (made_) return;
   ask_leader(cluster_, [this](SimulatedBroker& broker) {
     state::Proposals& proposals = broker.context.storage.proposals();
-    if (proposals.feature_level() < state::kLiteLevel) return;
     protocol::TopicConfig topic;
     topic.topic_name = kChatTopic;
     topic.read_queue_nums = topic.write_queue_nums = 2;

@@ -26,8 +26,6 @@ bool has_retried_topic(storage::StoreView& storage) {
   state::Proposals& proposals = storage.proposals();
   if (storage.state().topics().find(kRetriedTopic) != nullptr) return true;
   const auto ignore = [](const Result<void>&) {};
-  if (proposals.feature_level() < state::kQuotasLevel)
-    proposals.set_feature_level(state::kQuotasLevel, ignore);
   proposals.put_quota({protocol::QuotaKind::kTopic, std::string(kRetriedTopic), {kRetriedSendRate}},
                       ignore);
   protocol::TopicConfig topic;

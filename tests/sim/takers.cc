@@ -121,7 +121,6 @@ void Takers::check_done() {
   if (!wrong_.empty()) throw Violation{wrong_};
   Node* const leader = cluster_.leader();
   if (leader == nullptr) throw Violation{"healed, but takers find no leader"};
-  if (leader->storage().state().feature_level() < state::kPopLevel) return;  // nobody has raised it
   for (std::int32_t id = 0; id < kClientQueues; ++id) {
     index::ConsumeQueue* const queue = leader->storage().queues().find(kClientTopic, id);
     if (queue == nullptr) continue;

@@ -5,7 +5,7 @@
 
 # These use only build/release, and run the same tests every time. test.sh starts sim beside the suites before it.
 quick_suites=(dev compat corpora unit java sim processes)
-full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients interop-chart docker smoke e2e managed rehearsal sanitized fuzz races upgrade lint)
+full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients interop-chart docker smoke e2e managed rehearsal sanitized fuzz races upgrade first-release lint)
 other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
@@ -119,16 +119,9 @@ suite_races() {
   return "$status"
 }
 
-upgrade_commits=(e48fb80 8a3e40b d3bab4d d9c9b18 c408a99) # every release
-upgrade_from() { # COMMIT
+with_earlier() { # COMMIT REGEX
   local earlier
-  earlier=${GANTRY_EARLIER_BIN_DIR:-$(GANTRY_EARLIER=$1 tools/dev/earlier.sh)} &&
-    GANTRY_EARLIER_BIN_DIR=$earlier tests/integration/run --only '^upgrade\.'
+  earlier=$(GANTRY_EARLIER=$1 tools/dev/earlier.sh) && GANTRY_EARLIER_BIN_DIR=$earlier tests/integration/run --only "$2"
 }
-suite_upgrade() {
-  local commits=("${upgrade_commits[@]}") commit status=0
-  [ -z "${GANTRY_EARLIER:-}${GANTRY_EARLIER_BIN_DIR:-}" ] || commits=("${GANTRY_EARLIER:-}")
-  build release products || return
-  for commit in "${commits[@]}"; do upgrade_from "$commit" || status=1; done
-  return "$status"
-}
+suite_upgrade() { build release products && with_earlier "${GANTRY_EARLIER:-c408a99}" '^upgrade\.'; }
+suite_first-release() { build release products && with_earlier e48fb80 '^first-release\.'; }

@@ -56,7 +56,7 @@ class SubscriptionReplicator {
   // subscriptions of an offline group stay as they are.
   template <class Find>  // `find` maps a group name to its ConsumerGroup*, or null if offline
   void write_due(Find&& find) {
-    if (!may_write()) return;
+    if (!proposals_.leading()) return;
     for (auto it = groups_.begin(); it != groups_.end();) {
       const auto entry = it++;
       if (!is_due(entry->second)) continue;

@@ -14,8 +14,6 @@ from harness.sites import Site
 @test("upgrade.two-sites-and-their-backup")
 def two_sites(context):
     earlier, place = earlier_binaries(), context.work / "backup"
-    if b"siteName" not in subprocess.check_output([earlier / "gantry-broker", "--print-config"]):
-        raise Skip("the earlier release has no sites")
     east, west = (Site(context, name) for name in ("east", "west"))
     [first] = east.add_set(west, "primary", "forwardAfterStopMillis=0").members
     [second] = west.add_set(east, "standby", "forwardAfterStopMillis=0").members

@@ -9,8 +9,6 @@ from harness.broker import free_port
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
-from harness.rolling import earlier_binaries, earlier_level
-from harness.runner import Skip
 from harness.tenants import Session
 from harness.tool import gantry
 from harness.wait import until
@@ -37,18 +35,6 @@ class Sets:
             member.settings.append(f"grpcServerPort={port}")
         group.start()
         self.groups[name] = group
-        until(f"{name} to register", lambda: name in self.leaders())
-
-    def roll_back(self, name):
-        """Restarts a set of one member, which has maxFeatureLevel=18, with the earlier release."""
-        binaries = earlier_binaries()
-        if earlier_level(self.context) != 18:  # later releases have what these tests find missing
-            raise Skip("the earlier release does not have the feature level 18")
-        (member,) = self.groups[name].members
-        member.kill()
-        member.binaries = binaries
-        member.settings.remove("maxFeatureLevel=18")
-        member.start()
         until(f"{name} to register", lambda: name in self.leaders())
 
     def leaders(self):

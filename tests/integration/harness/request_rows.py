@@ -236,7 +236,6 @@ HTTP_ROUTES = {
         "/v1/raft/recover",
         "/v1/raft/finalize",
         "/v1/raft/finalize/check",
-        "/v1/maintenance",
     ),
     "DELETE": ("/v1/members/{uuid}", "/v1/maintenance"),
 }

@@ -28,15 +28,6 @@ def earlier_binaries():
     return Path(folder)
 
 
-def earlier_level(context):
-    broker = context.broker(store="probe")
-    broker.binaries = earlier_binaries()
-    broker.start()
-    level = RollingSet.level_of(broker)
-    broker.stop()
-    return level
-
-
 class Arrivals(Consumer):
     """Remembers when each message came first: never before it was due."""
 
@@ -54,8 +45,7 @@ class RollingSet:
 
     def __init__(self, context, *settings, inside=tuple):
         self.earlier = earlier_binaries()
-        if b"forwardAfterStopMillis" in subprocess.check_output([self.earlier / "gantry-broker", "--print-config"]):
-            settings = ("forwardAfterStopMillis=0", *settings)  # as for this build; a leader would take 35 s to stop
+        settings = ("forwardAfterStopMillis=0", *settings)  # as for this build; a leader would take 35 s to stop
         self.namesrv = NameServer(context)
         self.group = Group(context, f"namesrvAddr={self.namesrv.address}", "compareStateInterval=200", *settings,
                            inside=inside)

@@ -14,7 +14,7 @@ HEAVY = (
     "failover.*",
     "replay.*", "bucket-servers.*",
     "dledger.*", "light-queues.a-million-*", "configuration.written-back-*", "mirror.retries-*",
-    "mirror.pops-that-the-source-keeps-in-rocksdb", "upgrade.timers-of-a-store-*", "unread.one-among-thousands-*",
+    "mirror.pops-that-the-source-keeps-in-rocksdb", "first-release.timers-*", "unread.one-among-thousands-*",
     "apache-engine.*", "apache-store.*", "mirror.from-apache", "quick-start.from-rocketmq",
     "topics.many-at-a-nameserver-of-apache", "*.the-leader-is-killed-again-and-again", "faults.java-client",
     "faults.members-join-and-leave", "faults.disk-of-the-leader-over-its-limit", "mqadmin.the-page-names-*",
@@ -53,7 +53,7 @@ OTHER_LONG = (
     "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
     "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
     "tier.*-seaweedfs", "ownership.*-fresh-seeds",
-    "backup.retention-in-a-bucket", "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*",
+    "backup.retention-in-a-bucket", "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*", "first-release.*",
     "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*", "dashboards.*",
     "cli.completes-*",
 )

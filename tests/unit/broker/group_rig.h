@@ -172,7 +172,6 @@ class GroupRig : private storage::RoleObserver, private replog::PeerTransport {
       if (storage_) storage_->replica().receive(std::move(answer), {});
     });
   }
-  std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
 
   std::filesystem::path directory_;
   BrokerStats stats_;

@@ -134,9 +134,9 @@ TEST_F(MembersTest, ANewcomerWhoseClockIsHalfAMinuteOffJoins) {
 
 TEST_F(MembersTest, ANewcomerOfAnOlderVersionIsRefused) {
   Newcomer newcomer(rig_, 'b');
-  newcomer.hello.feature_level = 2;
+  newcomer.hello.feature_level = state::kServingLevel;
   newcomer.start();
-  expect_join_refused("supports feature level 2, this broker set uses " +
+  expect_join_refused("supports feature level 19, this broker set uses " +
                           std::to_string(state::kSupportedFeatureLevel),
                       newcomer);
 }

@@ -22,9 +22,11 @@ struct SampleLog {
   std::string epochs;
   std::int64_t end = 0;
 
-  // As a follower of an earlier release describes it.
   lineage::Lineage described() const {
-    return lineage::lineage_of(membership, terms_in({.epochs = epochs}).value(), LogPosition(end));
+    std::vector<lineage::TermBegin> terms;
+    for (const raft::Epoch& epoch : decode_epochs(epochs).value())
+      terms.push_back({epoch.term, epoch.start});
+    return lineage::lineage_of(membership, terms, LogPosition(end));
   }
 };
 

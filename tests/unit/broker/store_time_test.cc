@@ -24,13 +24,6 @@ class StoreTimeTest : public ::testing::Test {
  protected:
   StoreTimeTest() {
     rig_.start_alone();
-    std::promise<bool> raised;
-    rig_.run([&] {
-      rig_.storage().proposals().set_feature_level(
-          state::kClockStepsLevel,
-          [&](const Result<void>& done) { raised.set_value(done.has_value()); });
-    });
-    EXPECT_TRUE(raised.get_future().get());
     stored_ms_ = now_ms();
     rig_.run([&] {
       stored_ = rig_.storage().log().end();
@@ -201,7 +194,6 @@ TEST(StoreTimeInAHandOver, AStepComesBeforeTheMessagesThatFollowItsFailure) {
   GroupRig rig;
   rig.election_timeout = 500ms;
   rig.start_alone();
-  rig.run([&] { rig.storage().proposals().set_feature_level(state::kClockStepsLevel, {}); });
   ASSERT_NO_FATAL_FAILURE(rig.add_obliging_voter());
   const auto behind = [&rig] { return rig.clock.wall_ms() - rig.storage().log().store_time_ms(); };
   rig.run([&] {
@@ -217,20 +209,6 @@ TEST(StoreTimeInAHandOver, AStepComesBeforeTheMessagesThatFollowItsFailure) {
   auto after = behind_ms.get_future();
   ASSERT_EQ(after.wait_for(minutes(1)), std::future_status::ready);
   EXPECT_LE(after.get(), kSlackMs);
-}
-
-// Members of earlier releases go by their wall clocks.
-TEST(StoreTimeWithoutSteps, ATermBeginsWithTheMembersClocks) {
-  GroupRig rig;
-  rig.start_alone();
-  rig.run([&] {
-    storage::Storage& storage = rig.storage();
-    ASSERT_LT(storage.state().feature_level(), state::kClockStepsLevel);
-    // The last record was written a minute ago, and this member has heard it just now.
-    storage.log().store_clock().heard(rig.clock.wall_ms() - kMinute);
-    storage.store_time().begin_term();
-    EXPECT_EQ(storage.log().store_time_ms(), rig.clock.wall_ms());
-  });
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ class SubscriptionReplicatorTest : public ::testing::Test {
  protected:
   SubscriptionReplicatorTest() {
     proposals_.begin_term(Term(1));
-    proposals_.set_feature_level(state::kSubscriptionsLevel, {});
+    proposals_.set_feature_level(state::kServingLevel, {});
     proposals_.put_groups({state::group("g")}, {});
     log_.commit_all();
   }
@@ -95,9 +95,6 @@ TEST_F(SubscriptionReplicatorTest, TheFirstStartOfAGroupStays) {
     log_.commit_all();
     return known()->start_of("t");
   };
-  EXPECT_EQ(start_after_hearing(LogPosition(0)), std::nullopt) << "older members would drop it";
-  proposals_.set_feature_level(state::kGroupStartsLevel, {});
-  log_.commit_all();
   EXPECT_EQ(start_after_hearing(LogPosition(0)), LogPosition(0));
   EXPECT_EQ(start_after_hearing(LogPosition(500)), LogPosition(0)) << "as after a restart";
   EXPECT_EQ(start_after_hearing(std::nullopt), std::nullopt) << "it now wants another beginning";
@@ -249,30 +246,6 @@ TEST_F(SubscriptionReplicatorTest, AGroupThatDoesNotExistIsNotKept) {
   write_due();
   EXPECT_EQ(log_.pending(), 0U);
   EXPECT_EQ(known(), nullptr);
-}
-
-TEST_F(SubscriptionReplicatorTest, BelowItsFeatureLevelNothingIsProposedUntilItRises) {
-  state::StateMachine machine;
-  state::FakeCommandLog log(machine);
-  state::OffsetManager offsets(machine, log, clock_);
-  state::Proposals proposals(machine, log, offsets, clock_);
-  SubscriptionReplicator keeper(machine, proposals, clock_, has_backlog_);
-  proposals.begin_term(Term(1));
-  proposals.set_feature_level(state::kSubscriptionsLevel - 1, {});
-  proposals.put_groups({state::group("g")}, {});
-  log.commit_all();
-  const std::size_t before = log.appended();
-  const ConsumerGroup group = online({subscription("t", "*", 1)});
-  const auto write_due = [&] { keeper.write_due([&](const std::string&) { return &group; }); };
-  keeper.note("g", group, Heard::kAll);
-  write_due();
-  EXPECT_EQ(log.appended(), before);
-  proposals.set_feature_level(state::kSubscriptionsLevel, {});
-  log.commit_all();
-  write_due();
-  log.commit_all();
-  ASSERT_NE(machine.subscriptions().find("g"), nullptr);
-  EXPECT_EQ(*machine.subscriptions().find("g"), subscriptions({subscription("t", "*", 1)}));
 }
 
 TEST(SubscriptionVersion, IsComparedWithinOneUnit) {

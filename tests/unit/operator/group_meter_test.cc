@@ -34,7 +34,7 @@ class GroupMeterTest : public ::testing::Test {
 
   const std::vector<std::string> sets{"a", "b"};
   protocol::GroupLoad a{.queues = {4, 1}, .consumers = 3}, b{.queues = {2, 4}, .consumers = 2};
-  std::optional<std::int64_t> term = 1;
+  std::int64_t term = 1;
   bool is_b_silent = false;
   std::int64_t now_us = 0;
   GroupMeter meter;
@@ -61,8 +61,6 @@ TEST_F(GroupMeterTest, ResetsPurgesAndNewLeadersAreNoArrivals) {
   term = 2;
   a.delivered += 5000;  // this member has led before
   EXPECT_EQ(keep_up(10).arrivals, 20);
-  term.reset();
-  EXPECT_FALSE(keep_up(1).arrivals);
 }
 
 TEST_F(GroupMeterTest, ASilentSetKeepsItsConsumersAndQueuesButNotItsLag) {

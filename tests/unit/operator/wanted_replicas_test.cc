@@ -47,9 +47,7 @@ TEST_F(WantedReplicasTest, FollowsArrivalsAndTheBacklog) {
   EXPECT_EQ(wanted(), is(50, kMaxReplicas));
 }
 
-TEST_F(WantedReplicasTest, WithoutARateOrCountersTheLagDecides) {
-  group.arrivals.reset();
-  EXPECT_EQ(wanted(), is(6));
+TEST_F(WantedReplicasTest, WithoutARateTheLagDecides) {
   spec.rate_per_replica.reset();
   group = {.lag = 1500, .arrivals = 900, .queues = 8, .consumers = 7, .stalled_s = 600};
   EXPECT_EQ(wanted(), is(2));

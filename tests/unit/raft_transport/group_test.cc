@@ -35,9 +35,6 @@ class Cable final : public replog::PeerTransport {
   void flush() override {
     if (plugged_in != nullptr) plugged_in->flush();
   }
-  std::optional<bool> takes_pieces(const raft::MemberId& to) const override {
-    return plugged_in == nullptr ? std::nullopt : plugged_in->takes_pieces(to);
-  }
   TcpTransport* plugged_in = nullptr;
 };
 

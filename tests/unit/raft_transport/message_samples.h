@@ -49,8 +49,6 @@ class Samples {
     hello.clock_ms = position();
     hello.clock_set_ms = static_cast<std::int64_t>(below(2000)) - 1000;
     hello.process = random_();
-    hello.snapshot_pieces = flip();
-    hello.repairs = flip();
     if (flip()) hello.nonce = id();
     hello.formed = flip();
     if (hello.formed) {

@@ -63,7 +63,6 @@ inline LogOptions small_log(FlushMode mode = FlushMode::kAsync) {
 
 struct NoPeers final : PeerTransport {
   void send(const raft::Member&, const raft::Message&, std::span<const io::Slice>) override {}
-  std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
 };
 
 // A group of one on its own shard over files that outlive it.

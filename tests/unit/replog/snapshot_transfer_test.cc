@@ -79,13 +79,7 @@ class Wire final : public PeerTransport {
     for (const io::Slice& s : bytes) packet.bytes.append(static_cast<const char*>(s.data), s.size);
     to_members[to.id].push_back(std::move(packet));
   }
-  std::optional<bool> takes_pieces(const raft::MemberId& to) const override {
-    if (!connected) return std::nullopt;
-    return !old.contains(to);
-  }
   std::map<raft::MemberId, std::deque<Packet>> to_members;
-  std::set<raft::MemberId> old;  // of an earlier release
-  bool connected = true;
 };
 
 // A member as far as snapshots go.
@@ -220,25 +214,6 @@ TEST_F(SnapshotTransfer, WhatFitsIntoOnePieceIsOneMessage) {
   EXPECT_EQ(under_way<raft::InstallSnapshot>(three), 1U) << "it may have been lost";
 }
 
-TEST_F(SnapshotTransfer, ALargeOneInOneMessageIsNotRepeatedSoSoon) {
-  wire.old.insert("2");
-  needs_snapshot(two);
-  for (int i = 0; i < 3 * kQuietTicks; ++i) tick();
-  EXPECT_EQ(bytes_under_way(two), 1234);
-}
-
-TEST_F(SnapshotTransfer, AMemberOfAnEarlierReleaseGetsItInOneMessage) {
-  wire.old.insert("2");
-  needs_snapshot(two);
-  needs_snapshot(three);
-  deliver_all(two);
-  deliver_all(three);
-  expect_installed(two, 150, 1234);
-  EXPECT_EQ(two.pieces, 0);
-  expect_installed(three, 150, 1234);
-  EXPECT_EQ(three.pieces, 13);
-}
-
 TEST_F(SnapshotTransfer, PiecesGoAWindowAheadOfTheAnswers) {
   needs_snapshot(two);
   EXPECT_EQ(bytes_under_way(two), 0) << "the member is asked first what it has";
@@ -334,17 +309,6 @@ TEST_F(SnapshotTransfer, LossCostsATimeoutAndNotTheWhole) {
 TEST_F(SnapshotTransfer, ALostOfferIsRepeated) {
   needs_snapshot(two);
   wire.to_members["2"].clear();
-  for (int i = 0; i < kQuietTicks; ++i) tick();
-  deliver_all(two);
-  EXPECT_EQ(two.installed.size(), 1U);
-}
-
-TEST_F(SnapshotTransfer, NothingIsSentToWhoIsNotConnected) {
-  wire.connected = false;
-  needs_snapshot(two);
-  for (int i = 0; i < 3 * kQuietTicks; ++i) tick();
-  EXPECT_EQ(under_way<raft::InstallSnapshot>(two), 0U);
-  wire.connected = true;
   for (int i = 0; i < kQuietTicks; ++i) tick();
   deliver_all(two);
   EXPECT_EQ(two.installed.size(), 1U);

@@ -53,9 +53,6 @@ struct Recorder final : StateMachine::Listener {
   void on_trim(LogPosition position) override {
     events.push_back("trim " + std::to_string(position.v));
   }
-  void on_feature_level(std::int32_t level) override {
-    events.push_back("level " + std::to_string(level));
-  }
   void on_state_compared(const StateDigest& own, std::uint64_t leaders) override {
     events.push_back("compared at " + std::to_string(own.position.v) +
                      (own.digest == leaders ? ", equal" : ", different"));
@@ -280,13 +277,10 @@ TEST(StateMachineTest, AStateComparisonNeedsItsFeatureLevel) {
 
 TEST(StateMachineTest, FeatureLevelRisesAndAMemberThatIsTooOldStops) {
   Machine newer(3);
-  Recorder recorder;
-  newer.machine.add_listener(&recorder);
   const EncodedCommand raise = set_feature_level_command(kStamp, 3);
   ASSERT_TRUE(newer.apply(raise));
   ASSERT_TRUE(newer.apply(set_feature_level_command(kStamp, 2)));
   EXPECT_EQ(newer.machine.feature_level(), 3);
-  EXPECT_THAT(recorder.events, ElementsAre("level 3"));
 
   Machine older(2);
   const auto refused = older.apply(raise);

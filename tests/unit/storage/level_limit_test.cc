@@ -20,10 +20,5 @@ TEST(LevelLimit, WithoutAValidFileASetKeepsItsLevel) {
     EXPECT_EQ(limit_of_file(text, 11), 11) << text;
 }
 
-TEST(LevelLimit, WithoutAValidFileANewSetBeginsAtThePreviousRelease) {
-  EXPECT_EQ(limit_of_file(std::nullopt, state::kBaseFeatureLevel), kPreviousReleaseLevel);
-  EXPECT_LE(kPreviousReleaseLevel, state::kSupportedFeatureLevel);
-}
-
 }  // namespace
 }  // namespace gantry::storage

@@ -43,14 +43,18 @@ class StorageTest : public ::testing::Test {
 
 struct NoPeers final : replog::PeerTransport {
   void send(const raft::Member&, const raft::Message&, std::span<const io::Slice>) override {}
-  std::optional<bool> takes_pieces(const raft::MemberId&) const override { return true; }
 };
 
 class Rig final : private RoleObserver {
  public:
-  Rig(io::FileSystem& fs, const config::BrokerConfig& config) : shard_("storage-test") {
+  Rig(io::FileSystem& fs, const config::BrokerConfig& config,
+      std::int32_t supported_level = state::kSupportedFeatureLevel)
+      : shard_("storage-test") {
     shard_.start();
-    on_shard([&] { storage = std::make_unique<Storage>(shard_, fs, config, system_clock()); });
+    on_shard([&] {
+      storage = std::make_unique<Storage>(shard_, fs, config, system_clock(), nullptr, nullptr,
+                                          supported_level);
+    });
   }
   ~Rig() override {
     on_shard([&] { storage.reset(); });

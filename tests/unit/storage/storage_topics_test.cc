@@ -12,15 +12,6 @@ namespace {
 using testing::DiskOperation;
 using testing::PowerCutFileSystem;
 
-void raise_level(Rig& rig) {
-  std::promise<Result<void>> done;
-  rig.on_shard([&] {
-    rig.storage->proposals().set_feature_level(
-        state::kTopicBeginsLevel, [&](Result<void> r) { done.set_value(std::move(r)); });
-  });
-  ASSERT_TRUE(done.get_future().get());
-}
-
 void delete_topic(Rig& rig, const std::string& name) {
   std::promise<Result<void>> done;
   rig.on_shard([&] {
@@ -58,9 +49,8 @@ constexpr std::size_t kOld = 100, kNew = 200;
 // Leaves a topic with two messages, which had ten before it was deleted. Its state snapshot is
 // newer than all of it.
 void make_topic_again(PowerCutFileSystem& disk, const config::BrokerConfig& config, bool begins) {
-  Rig rig(disk, config);
+  Rig rig(disk, config, begins ? state::kSupportedFeatureLevel : state::kTopicBeginsLevel - 1);
   ASSERT_TRUE(rig.start());
-  if (begins) raise_level(rig);
   ASSERT_TRUE(rig.put_topic("T"));
   rig.put_messages("T", 10, kOld);
   delete_topic(rig, "T");
@@ -120,7 +110,6 @@ TEST_F(StorageTest, QueuesOlderThanTheSnapshotLoseWhatIsOfAnEarlierTopic) {
       return make_error(ErrorCode::kDiskFull, path + ": no space");
     };
     ASSERT_TRUE(rig.start());
-    raise_level(rig);
     ASSERT_TRUE(rig.put_topic("T"));
     rig.put_messages("T", 10, kOld);
     while (written.try_acquire()) {
@@ -151,7 +140,6 @@ TEST_F(StorageTest, MessagesOnTheHeelsOfADeletionAreAllKept) {
   {
     Rig rig(disk, config_);
     ASSERT_TRUE(rig.start());
-    raise_level(rig);
     ASSERT_TRUE(rig.put_topic("T"));
     rig.put_messages("T", 10, kOld);
     rig.on_shard([&] {
@@ -172,15 +160,16 @@ TEST_F(StorageTest, MessagesOnTheHeelsOfADeletionAreAllKept) {
   EXPECT_EQ(messages(rig, "T"), (std::vector<std::size_t>(6, kNew)));
 }
 
-// Topics of before the feature level learn where they begin as soon as it is reached.
+// Topics of before the feature level learn where they begin at the first start of this release.
 TEST_F(StorageTest, TopicsOfBeforeLearnWhereTheyBegin) {
   PowerCutFileSystem disk;
   make_topic_again(disk, config_, false);
   {
     Rig rig(disk, config_);
     ASSERT_TRUE(rig.start());
+    rig.on_shard(
+        [&] { EXPECT_EQ(rig.storage->proposals().feature_level(), state::kServingLevel); });
     ASSERT_TRUE(rig.put_topic("empty"));
-    raise_level(rig);
     std::optional<LogPosition> begin;
     for (int turn = 0; turn < 1000 && !begin; ++turn) {
       rig.on_shard([&] { begin = rig.storage->state().topics().begin("empty"); });

@@ -19,7 +19,6 @@ namespace gantry::featuresim {
 
 namespace {
 
-constexpr std::int32_t kReleasedLevel = 14;
 constexpr std::int64_t kLogFileBytes = 128 << 10;
 
 template <class T>
@@ -51,7 +50,8 @@ Member::Member(Cluster& cluster, int index, std::size_t of_site, int of_set)
       site(of_site),
       set(of_set),
       ip(fmt::format("{}.{}", subnet(of_site, of_set), index + 1)),
-      feature_level(has(kUpgrade) && of_set == 0 ? kReleasedLevel : state::kSupportedFeatureLevel),
+      feature_level(has(kUpgrade) && of_set == 0 ? state::kServingLevel
+                                                 : state::kSupportedFeatureLevel),
       cluster_(cluster) {
   replace_disk();
 }

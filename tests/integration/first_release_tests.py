@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Below feature level 9, the log does not record the end of a queue whose messages retention has deleted."""
+"""Stores that the programs of e48fb80 write, which GANTRY_EARLIER_BIN_DIR names.
+
+Their log does not record the end of a queue whose messages retention has deleted.
+"""
 import json
 import shutil
 
@@ -44,60 +47,77 @@ def empty_the_queues(group, offsets):
         assert client.call(request_codes.UPDATE_BROKER_CONFIG, body=b"fileReservedTime=72").code == 0
 
 
-def upgrade(group, member):
-    member.stop()
-    member.binaries = BINARIES
-    member.start()
-    group.until("the member to be ready", lambda: group.readiness(member)[0] == 200)
+def of_the_first_release(context):
+    group = Group.of_one(context, *SMALL_FILES)
+    group.members[0].binaries = earlier_binaries()
+    group.start()
+    return group
 
 
-def late_joiner_leads(context, binaries, *settings):
-    group = Group.of_one(context, *SMALL_FILES, *settings)
-    [first] = group.members
-    first.binaries = binaries
-    first.start()
-    empty_the_queues(group, {("slow", 0): 5, ("offline", 0): COUNT, ("offline", 1): COUNT})
+def add_members(group):
     for _ in range(2):
         late = group.add_empty()
-        late.binaries = binaries
+        late.binaries = earlier_binaries()
         late.start()
         group.join(late)
-    for member in reversed(group.members[1:]):
-        upgrade(group, member)
-    group.lead(late)
-    assert send(late, "idle", 0, b"new") == COUNT
 
-    # Queue 1 gets no message before the level has risen, so a later leader needs its recorded end.
-    for member in (late, group.members[1], first):
-        member.settings = [setting for setting in member.settings if not setting.startswith("maxFeatureLevel")]
-        upgrade(group, member)
-    group.until("the level to rise", lambda: group.leader().metric("gantry_state_feature_level") >= 9)
-    group.lead(group.members[1])
-    assert send(group.members[1], "idle", 1, b"new") == COUNT
+
+@test("first-release.a-member-that-joined-later-continues-after-the-consumers")
+def joined_later(context):
+    group = of_the_first_release(context)
+    empty_the_queues(group, {("slow", 0): 5, ("offline", 0): COUNT, ("offline", 1): COUNT})
+    add_members(group)
+    group.converge()
+    for member in group.members:
+        member.kill()
+        member.binaries = BINARIES
+    first, *late = group.members
+    for member in late:  # neither has ever had a message of those queues
+        member.start()
+    leader = group.leader()
+    assert send(leader, "idle", 0, b"new") == COUNT
+    first.start()
+    (other,) = (member for member in late if member is not leader)
+    group.lead(other)
+    assert send(other, "idle", 1, b"new") == COUNT
     group.converge()
     for member in group.members:
         assert [read_queue(member, "idle", queue) for queue in (0, 1)] == [{COUNT: b"new"}] * 2, member.address
 
 
-@test("emptied.a-member-that-joined-later-continues-after-the-consumers")
-def joined_later(context):
-    late_joiner_leads(context, BINARIES, "maxFeatureLevel=4")
-
-
-@test("upgrade.a-member-that-joined-after-a-queue-was-emptied")
-def joined_before_the_upgrade(context):
-    late_joiner_leads(context, earlier_binaries())
-
-
-@test("emptied.rebuilt-queues-continue-after-the-consumers")
+@test("first-release.rebuilt-queues-continue-after-the-consumers")
 def rebuilt(context):
-    group = Group.of_one(context, *SMALL_FILES, "maxFeatureLevel=4")
+    group = of_the_first_release(context)
     [broker] = group.members
-    broker.start()
     impossible = 2**62
     empty_the_queues(group, {("offline", 0): COUNT, ("wrong", 0): impossible, ("slow", 1): 5})
     broker.stop()
     shutil.rmtree(broker.store / "consumequeue")
     (broker.store / "raft/checkpoint").unlink()
+    broker.binaries = BINARIES
     broker.start()
     assert [send(broker, "idle", queue, b"new") for queue in range(3)] == [COUNT, 5, 0]
+
+
+@test("first-release.a-rolling-upgrade-is-refused-and-its-remedy-works")
+def refused(context):
+    group = of_the_first_release(context)
+    add_members(group)
+    leader = group.leader()
+    leader.create_topic("kept", 1)
+    upgraded = group.followers(leader)[0]
+    upgraded.kill()
+    upgraded.binaries = BINARIES
+    upgraded.start()
+    remedy = "stop all members of the broker set, and start them with this release"
+    group.until("the remedy in both logs", lambda: remedy in upgraded.log_text() and remedy in leader.log_text())
+    assert group.readiness(upgraded)[0] == 503
+    send(leader, "kept", 0, b"meanwhile")
+    for member in group.members:
+        member.kill()
+        member.binaries = BINARIES
+    group.start()
+    send(group.leader(), "kept", 0, b"afterwards")
+    group.converge()
+    for member in group.members:
+        assert read_queue(member, "kept", 0) == {0: b"meanwhile", 1: b"afterwards"}, member.address
