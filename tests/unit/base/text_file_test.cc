@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include <sstream>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -13,21 +13,12 @@ namespace {
 using namespace std::string_literals;
 using Lines = std::vector<std::string>;
 
-Lines read_all(const std::string& bytes) {
-  std::istringstream in(bytes);
-  LineReader reader(in);
-  Lines lines;
-  for (std::string line; reader.next(line).value();) lines.push_back(line);
-  return lines;
-}
-
 TEST(TextFile, EveryWayOfSavingGivesTheSameLines) {
   const Lines expected = {"a", "\xC3\xA4"};
   for (const std::string& bytes :
        {"a\n\xC3\xA4\n"s, "a\r\n\xC3\xA4"s, "a\r\xC3\xA4\r"s, "\xEF\xBB\xBF"s + "a\n\xC3\xA4",
         "\xFF\xFE"s + "a\0\r\0\n\0\xE4\0"s, "\xFE\xFF\0a\0\n\0\xE4"s}) {
     EXPECT_EQ(split_lines(decode_text(bytes).value()), expected) << bytes;
-    EXPECT_EQ(read_all(bytes), expected) << bytes;
   }
 }
 
@@ -40,8 +31,19 @@ TEST(TextFile, IncompleteUtf16AndUtf32AreRefused) {
   EXPECT_FALSE(decode_text("\xFF\xFE\0\0a\0\0\0"s));
 }
 
-TEST(TextFile, ACarriageReturnWithinALineStays) {
-  EXPECT_EQ(read_all("a\rb\nc\n"), (Lines{"a\rb", "c"}));
+TEST(TextFile, Utf16WithoutAMarkIsRefusedWithTheRemedy) {
+  EXPECT_TRUE(decode_text("a\0=\0b\0"s).error().message.contains("save it as UTF-8"));
+  EXPECT_FALSE(decode_text("\xFF\xFE\x3D\xD8"s)) << "half a surrogate pair";
+}
+
+TEST(TextFile, ErrorsNameThePathAndTheCause) {
+  const std::string path = testing::TempDir() + "text";
+  std::ofstream(path) << "four";
+  EXPECT_EQ(read_text(path, 4), "four");
+  EXPECT_EQ(read_text(path, 3).error().message, path + " is larger than 3 bytes");
+  EXPECT_EQ(read_text("/no/such").error().message,
+            "/no/such cannot be read: No such file or directory");
+  EXPECT_EQ(read_text("/").error().message, "/ cannot be read: Is a directory");
 }
 
 }  // namespace

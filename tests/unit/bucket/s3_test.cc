@@ -13,22 +13,27 @@ TEST(S3Hosts, ChinaHasItsOwnDomain) {
   EXPECT_EQ(aws_endpoint("sts", "cn-northwest-1"), "https://sts.cn-northwest-1.amazonaws.com.cn");
 }
 
+bool redirects(std::string_view endpoint, std::string_view bucket, std::string_view location) {
+  const auto target = url::parse(location);
+  return target && may_redirect(url::parse(endpoint).value(), bucket, *target);
+}
+
 TEST(S3Hosts, ARedirectKeepsTlsAndTheService) {
   const std::string aws = aws_endpoint("s3", "us-east-1");
   for (const char* to : {"https://mq.s3-us-west-2.amazonaws.com",
                          "https://s3.eu-west-1.amazonaws.com:443", "https://mq.s3.amazonaws.com"}) {
-    EXPECT_TRUE(may_redirect(aws, "mq", to)) << to;
-    EXPECT_FALSE(may_redirect("https://store.test", "mq", to)) << to;
+    EXPECT_TRUE(redirects(aws, "mq", to)) << to;
+    EXPECT_FALSE(redirects("https://store.test", "mq", to)) << to;
   }
   for (const char* to :
        {"http://s3.us-east-1.amazonaws.com", "https://other.s3.amazonaws.com",
         "https://s3-a-b.s3.amazonaws.com", "https://s3.cn-north-1.amazonaws.com.cn",
         "https://s3-a.us-east-1.elb.amazonaws.com", "https://s3.amazonaws.com@other.test",
         "https://s3.a-b#.amazonaws.com", ""}) {
-    EXPECT_FALSE(may_redirect(aws, "mq", to)) << to;
+    EXPECT_FALSE(redirects(aws, "mq", to)) << to;
   }
-  EXPECT_TRUE(may_redirect("http://store.test", "mq", "https://mq.store.test"));
-  EXPECT_FALSE(may_redirect("http://store.test", "mq", "http://store.test:81"));
+  EXPECT_TRUE(redirects("http://store.test", "mq", "https://mq.store.test"));
+  EXPECT_FALSE(redirects("http://store.test", "mq", "http://store.test:81"));
 }
 
 // The bytes 2 to 4.

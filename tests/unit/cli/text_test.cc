@@ -37,7 +37,9 @@ TEST(Printable, EscapesWhatATerminalWouldActOn) {
   EXPECT_EQ(printable(std::string_view("\0", 1)), "\\x00");
 }
 
-TEST(DisplayWidth, CountsCharacters) {
+TEST(DisplayWidth, CountsColumns) {
+  EXPECT_EQ(display_width("订单 a"), 6U);
+  EXPECT_EQ(display_width("e\u0301"), 1U);
   EXPECT_EQ(display_width("abc"), 3U);
   EXPECT_EQ(display_width("µs ü"), 4U);
 }
@@ -143,8 +145,9 @@ TEST_F(TimeTest, RelativeAndAbsolute) {
 
 TEST_F(TimeTest, EveryUsualFormMeansTheSameTime) {
   constexpr std::int64_t kThen = 1'700'000'000'000;
-  for (const auto* form : {"1700000000", "20231115001320", "2023-11-15#00:13:20:000",
-                           "2023-11-15T06:13:20+08:00", "2023-11-14 17:13:20-0500"}) {
+  for (const auto* form :
+       {"1700000000", "20231115001320", "2023-11-15#00:13:20:000", "2023-11-15T06:13:20+08:00",
+        "2023-11-14 17:13:20-0500", "2023-11-15T06:13:20+8", "2023-11-15 03:43:20.000+05:30"}) {
     EXPECT_EQ(parse_time(form, kThen + 1000), kThen) << form;
   }
 }
@@ -153,14 +156,14 @@ TEST_F(TimeTest, NumbersWithSeveralReadingsOrNoneAreRefused) {
   for (const auto* bad :
        {"20231115", "2023111500", "202311150013", "17000000000", "1700000000000000",
         "1700000000000000000", "20231315001320", "-1700000000", "0000000001", "0023-11-15",
-        "99999d ago", "2023-11-15T06:13:20+8"}) {
+        "99999d ago", "2023-11-15T06:13:20+15:00"}) {
     EXPECT_FALSE(parse_time(bad, 1'700'000'000'000)) << bad;
   }
 }
 
 TEST_F(TimeTest, WhatIsNoTime) {
   for (const auto* bad : {"", "yesterday", "2024-13-01", "2024-02-30", "2024-02-29 25:00",
-                          "2024-02-29 10:00:00 extra", "2024-2-1", "12", "10:00", "long ago"}) {
+                          "2024-02-29 10:00:00 extra", "2024-2", "12", "10:00", "long ago"}) {
     EXPECT_FALSE(parse_time(bad, 0)) << bad;
   }
 }

@@ -175,6 +175,21 @@ TEST_F(HttpServerTest, passes_bodies_up_to_the_limit) {
               EndsWith("\r\n\r\n5hello"));
 }
 
+TEST_F(HttpServerTest, asks_a_waiting_client_for_the_body) {
+  start();
+  Connection client(port);
+  client.send("POST /body HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+  EXPECT_EQ(client.read_until("\r\n\r\n"), "HTTP/1.1 100 Continue\r\n\r\n");
+  client.send("hi");
+  EXPECT_THAT(client.read_all(), EndsWith("\r\n\r\n2hi"));
+}
+
+TEST_F(HttpServerTest, the_framing_of_chunks_has_a_limit) {
+  start({.body_bytes_max = 100});
+  EXPECT_THAT(post("Transfer-Encoding: chunked\r\n", "1;" + std::string(50'000, 'x')),
+              StartsWith("HTTP/1.1 413 "));
+}
+
 // curl -X PUT sends neither header; the connection stays open, so that nobody may wait for its end.
 TEST_F(HttpServerTest, a_request_without_a_body_needs_no_length) {
   start();
@@ -185,7 +200,7 @@ TEST_F(HttpServerTest, refuses_larger_bodies_without_reading_them) {
   start({.body_bytes_max = 100});
   // The rest of the body is never sent: an answer shows that the server does not wait for it.
   EXPECT_THAT(post("Content-Length: 101\r\n", ""), StartsWith("HTTP/1.1 413 "));
-  EXPECT_THAT(post("Content-Length: 99999999999999999999\r\n", ""), StartsWith("HTTP/1.1 413 "));
+  EXPECT_THAT(post("Content-Length: 9999999999999999\r\n", ""), StartsWith("HTTP/1.1 413 "));
   EXPECT_THAT(
       post("Transfer-Encoding: chunked\r\n", "60\r\n" + std::string(0x60, 'x') + "\r\n60\r\n" +
                                                  std::string(0x60, 'x') + "\r\n0\r\n\r\n"),
@@ -199,7 +214,17 @@ TEST_F(HttpServerTest, refuses_other_odd_requests) {
               StartsWith("HTTP/1.1 415 "));
   EXPECT_THAT(post("Content-Encoding: gzip\r\nContent-Length: 1\r\n", "x"),
               StartsWith("HTTP/1.1 415 "));
-  EXPECT_THAT(post("A: " + std::string(9000, 'b') + "\r\n", ""), StartsWith("HTTP/1.1 400 "));
+  EXPECT_THAT(post("A: " + std::string(17'000, 'b') + "\r\n", ""), StartsWith("HTTP/1.1 431 "));
+  std::string many;
+  while (many.size() < 50'000) many += "A: b\r\n";
+  EXPECT_THAT(post(many, ""), StartsWith("HTTP/1.1 431 "));
+  EXPECT_THAT(post("Transfer-Encoding: gzip\r\n", ""), StartsWith("HTTP/1.1 501 "));
+  for (const char* length : {"x", "-1", "99999999999999999999"}) {
+    EXPECT_THAT(post(std::string("Content-Length: ") + length + "\r\n", ""),
+                StartsWith("HTTP/1.1 400 "));
+  }
+  EXPECT_THAT(post("Transfer-Encoding: chunked\r\n", "2\r\nabc\r\n0\r\n\r\n"),
+              StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(ask("nonsense\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
   EXPECT_THAT(ask("GET / HTTP/2\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
 }
