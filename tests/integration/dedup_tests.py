@@ -19,7 +19,7 @@ from harness.group import Group
 from harness.lossy_proxy import LossyProxy
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
-from harness.runner import Skip, test
+from harness.runner import test
 from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
 from harness.wait import until

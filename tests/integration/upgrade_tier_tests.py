@@ -3,7 +3,7 @@
 
 from harness.broker import check_acked
 from harness.rolling import RollingSet
-from harness.runner import Skip, test
+from harness.runner import test
 from harness.tiered_sets import PLACE, Site, recovery_point, uploads
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS

@@ -18,7 +18,7 @@ class ClockFaults {
   // Probes and checks until the virtual time `until_us`.
   void begin(std::int64_t until_us);
   // From now on no leader misjudges the age of a message.
-  bool steps_are_written() const { return raised_; }
+  bool steps_are_written() const { return are_steps_written_; }
   // Sets the clock of one machine, and that of the last one right.
   void set_a_clock();
 
@@ -35,7 +35,7 @@ class ClockFaults {
   Cluster& cluster_;
   Node* wrong_ = nullptr;
   // The first leader has recorded the steps of its clock.
-  bool raised_ = false;
+  bool are_steps_written_ = false;
   bool is_awaiting_ = false;
   std::deque<Probe> probes_;
 };

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sites and backups across an upgrade from the release in GANTRY_EARLIER_BIN_DIR."""
 
-import subprocess
 
 from acknowledged import Acknowledged
 from backup_tests import back_up, filled
 from harness.broker import BINARIES, check_acked
 from harness.rolling import earlier_binaries
-from harness.runner import Skip, test
+from harness.runner import test
 from harness.sites import Site
 
 

@@ -53,7 +53,8 @@ OTHER_LONG = (
     "faults.one-after-the-other", "console.a-walk-through-the-demo", "console.finds-and-decodes-messages",
     "console.shared-with-a-token", "console.users-have-their-own-rights", "examples.completion", "backup.in-a-bucket",
     "tier.*-seaweedfs", "ownership.*-fresh-seeds",
-    "backup.retention-in-a-bucket", "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls", "upgrade.*", "first-release.*",
+    "backup.retention-in-a-bucket", "examples.backup-and-restore", "grpc.behind-a-proxy-that-spreads-calls",
+    "upgrade.*", "first-release.*",
     "platform.starts-serves-and-frees-space-on-full-[xb]*", "console.browser-*", "dashboards.*",
     "cli.completes-*",
 )
