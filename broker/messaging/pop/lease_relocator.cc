@@ -45,6 +45,7 @@ bool is_consumed_in_order(const MessagingContext& context, const state::QueueKey
 void LeaseRelocator::relocate(const state::QueueKey& of, LogPosition position,
                               const state::PopLease& lease, WhenDone done) {
   note_rare<"retention reaches a leased message">();
+  const bool is_light = protocol::has_light_prefix(of.topic);
   if (is_consumed_in_order(context_, of))
     return retries_.dead_letter_old(of.group, position, std::move(done));
   SendBackRequest message{.group = of.group,
