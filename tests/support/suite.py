@@ -41,10 +41,16 @@ def run_one(name, function, progress):
     return status
 
 
+def select(only):
+    """The tests whose names match, or whose file has that name, in the order of registration."""
+    return [(name, function) for name, function in TESTS
+            if re.search(only, name) or re.fullmatch(only, getattr(function, "__module__", ""))]
+
+
 def run_all(only=""):
-    """Runs the tests whose names match, in the order of registration; the exit status."""
+    """Runs the selected tests; the exit status."""
     counts = {"PASS": 0, "FAIL": 0, "SKIP": 0}
-    selected = [(name, function) for name, function in TESTS if re.search(only, name)]
+    selected = select(only)
     for done, (name, function) in enumerate(selected, 1):
         counts[run_one(name, function, f"[{done:>3}/{len(selected)}]")] += 1
     print(f"{counts['PASS']} passed, {counts['FAIL']} failed, {counts['SKIP']} skipped")

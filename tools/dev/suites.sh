@@ -6,7 +6,7 @@
 # These use only build/release, and run the same tests every time. test.sh starts sim beside the suites before it.
 quick_suites=(dev compat corpora unit java sim processes)
 full_suites=(dev compat corpora unit timed sim seeds mistakes integration threads clients interop-chart docker smoke e2e managed rehearsal sanitized fuzz races upgrade first-release lint)
-other_suites=(sanitized-seeds shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
+other_suites=(sanitized-seeds essentials slice shipped interop interop-set interop-proxy interop-tiered packages source debian-13 container)
 
 # Everything that the quick suites need, so that no compiler runs beside a test.
 prepare_quick_suites() {
@@ -125,3 +125,9 @@ with_earlier() { # COMMIT REGEX
 }
 suite_upgrade() { build release products && with_earlier "${GANTRY_EARLIER:-c408a99}" '^upgrade\.'; }
 suite_first-release() { build release products && with_earlier e48fb80 '^first-release\.'; }
+
+# CI runs these with every slice.
+essential_tests=(standby.a-switch-keeps-everything repair.reads-and-catch-up-without-tiering migrate.the-manuals-transcript
+  upgrade.member-by-member)
+suite_essentials() { build release products && with_earlier c408a99 "^($(IFS='|'; echo "${essential_tests[*]}"))$"; }
+suite_slice() { build release products && python3 -B tools/dev/slices.py; }
