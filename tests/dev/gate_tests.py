@@ -38,9 +38,10 @@ def rules():
 
 @test("gate.every-pattern-of-the-tiers-matches-a-test")
 def patterns():
-    tests = integration_tests()
-    stale = [pattern for pattern in tiers.PATTERNS if not fnmatch.filter(tests, pattern)]
-    expect(not stale, f"no test matches {stale}")
+    tests = {tier: integration_tests("--tier", tier) for tier in ("quick", "long")}
+    stale = [pattern for speed, patterns in tiers.PATTERNS.items() for pattern in patterns
+             if not fnmatch.filter(tests[speed.tier], pattern)]
+    expect(not stale, f"no test of that tier matches {stale}")
 
 
 @test("gate.each-promise-names-its-check-and-tests")

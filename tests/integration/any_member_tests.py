@@ -6,7 +6,7 @@ import time
 
 from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 
 TOPIC = {
     "topic": "orders",
@@ -62,7 +62,7 @@ def everywhere(context):
     repeat_everywhere([leader, *group.followers(leader)])
 
 
-@test("any-member.long-after-the-election")
+@test("any-member.long-after-the-election", speed=Speed.LONG)
 def later(context):
     group, leader = secured(context)
     time.sleep(70)  # followers forward messages only for a minute

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from harness.broker import free_port
 from harness.placement import Sets
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from rpc.client import Client, ok
 
@@ -97,7 +97,7 @@ def other_namespace(context):
     sets.expect("team/workers", messages=3)
 
 
-@test("autoscaling.consumers-that-keep-up-are-kept")
+@test("autoscaling.consumers-that-keep-up-are-kept", speed=Speed.LONG)
 def steady(context):
     sets = Scaled(context, "ab")
     sets.tool("topic", "create", "jobs", "--queues", 1)
@@ -119,7 +119,7 @@ def steady(context):
     assert status()["arrivalsPerSecond"] > 0
 
 
-@test("autoscaling.goes-on-while-a-set-is-down")
+@test("autoscaling.goes-on-while-a-set-is-down", speed=Speed.LONG)
 def set_down(context):
     sets = Scaled(context, "ab")
     sets.tool("topic", "create", "everywhere", "--queues", 4)
@@ -149,7 +149,7 @@ def set_down(context):
     assert sets.object("scaledobjects", "on-a")["spec"]["maxReplicaCount"] == 2
 
 
-@test("autoscaling-scale.five-hundred-groups-on-six-sets")
+@test("autoscaling-scale.five-hundred-groups-on-six-sets", speed=Speed.HEAVY)
 def scale(context):
     sets = Scaled(context, "abcdef")
     groups = [f"g{number}" for number in range(500)]

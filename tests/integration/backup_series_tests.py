@@ -6,7 +6,7 @@ import json
 from backup_tests import NOBODY, back_up, bucket, filled, restore
 from harness.broker import check_acked
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 
 
@@ -50,7 +50,7 @@ def in_a_directory(context):
     assert sorted(path.name for path in (context.work / "backups").iterdir()) == ["catalog", "new-2", "second", "third"]
 
 
-@test("backup.retention-in-a-bucket")
+@test("backup.retention-in-a-bucket", speed=Speed.LONG)
 def in_a_bucket(context):
     retention(context, "s3://backups/message queue+1", env=bucket(context))
 

@@ -15,7 +15,7 @@ from backup_tests import back_up, restored
 from bucket_tests import PLACE, prepared
 from harness.broker import check_acked, free_port
 from harness.mock_s3 import MockS3, key_and_certificate
-from harness.runner import Skip, test
+from harness.runner import Skip, Speed, test
 from tier_tests import loaded, offload, tiered
 
 
@@ -45,15 +45,16 @@ def round_trip(context, server, tls):
 
 
 for each, scheme in ((rclone, "http"), (rclone, "https"), (seaweedfs, "https")):
-    test(f"bucket-servers.{each.__name__}-over-{scheme}")(functools.partial(round_trip, server=each, tls=scheme == "https"))
+    test(f"bucket-servers.{each.__name__}-over-{scheme}", speed=Speed.HEAVY)(
+        functools.partial(round_trip, server=each, tls=scheme == "https"))
 
 
-@test("bucket-servers.backup-retention-in-rclone")
+@test("bucket-servers.backup-retention-in-rclone", speed=Speed.HEAVY)
 def retention_in_rclone(context):
     retention(context, "s3://backups/message queue+1", env=started(context, rclone, tls=False))
 
 
-@test("bucket-servers.damaged-requests-and-responses-are-repeated")
+@test("bucket-servers.damaged-requests-and-responses-are-repeated", speed=Speed.HEAVY)
 def damaged(context):
     broker, acked, s3 = prepared(context)
     failures = [(400, "XAmzContentSHA256Mismatch"), (400, "IncompleteBody"), (400, "BadDigest"), (200, "InternalError")]
@@ -72,7 +73,7 @@ def damaged(context):
     assert not s3.identity_failures
 
 
-@test("bucket-servers.signatures-follow-the-servers-clock")
+@test("bucket-servers.signatures-follow-the-servers-clock", speed=Speed.HEAVY)
 def skew(context):
     broker, _, s3 = prepared(context)
 
@@ -86,7 +87,7 @@ def skew(context):
         back_up(broker, f"{PLACE}/{ahead}", env=s3.variables)
 
 
-@test("bucket-servers.redirects-stay-with-the-server")
+@test("bucket-servers.redirects-stay-with-the-server", speed=Speed.HEAVY)
 def redirects(context):
     (broker, acked, s3), other, seen = prepared(context), MockS3(context), set()
 
@@ -102,7 +103,7 @@ def redirects(context):
     check_acked(restored(context, PLACE, env=s3.variables).leader(), "T", acked)
 
 
-@test("bucket-servers.only-tls-replaces-the-signed-hash-with-a-crc")
+@test("bucket-servers.only-tls-replaces-the-signed-hash-with-a-crc", speed=Speed.HEAVY)
 def checksums(context):
     (broker, _, s3), plain = prepared(context, tls=True), MockS3(context)
     back_up(broker, PLACE, env=plain.variables)
@@ -115,7 +116,7 @@ def checksums(context):
         back_up(broker, f"{PLACE}/{refusal[0]}", env=s3.variables)
 
 
-@test("bucket-servers.every-kind-of-range-response-is-read")
+@test("bucket-servers.every-kind-of-range-response-is-read", speed=Speed.HEAVY)
 def ranges(context):
     s3, kinds = MockS3(context), itertools.cycle(((200, 0, 1 << 30), (206, 5, 1 << 30), (206, 0, 100)))
 

@@ -7,7 +7,7 @@ import subprocess
 from doctor_tests import started
 from harness.broker import send_ext
 from harness.console import ConsoleBrowser, serve
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import command, gantry
 from harness.wait import until
 from lag_tests import commit, produce, subscribe, succeed
@@ -84,7 +84,7 @@ def hiding(context):
     assert run("topic update T --queues 1").stderr == "" and settings(broker)["readQueueNums"] == 1
 
 
-@test("console.browser-saves-only-edited-fields")
+@test("console.browser-saves-only-edited-fields", speed=Speed.LONG)
 def forms(context):
     names, a = with_names(context, queues=2)
     b, run = second_set(context, names), tool(names)

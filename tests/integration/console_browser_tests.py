@@ -9,7 +9,7 @@ from harness.broker import send_ext
 from harness.browser import ENTER, TAB
 from harness.console import ConsoleBrowser, proof, serve, shared, status, up
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import command, gantry
 from harness.wait import until
 from table_limit_tests import encoded, serve_all
@@ -23,7 +23,7 @@ def assert_only_text(browser):
     assert "\u202e" not in browser.text()
 
 
-@test("console.browser-manages-topics")
+@test("console.browser-manages-topics", speed=Speed.LONG)
 def topics(context):
     def settings():
         [broker] = printed(where, "topic", "describe", "orders")["brokers"]
@@ -76,7 +76,7 @@ def topics(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-edits-a-topic-only-where-it-exists")
+@test("console.browser-edits-a-topic-only-where-it-exists", speed=Speed.LONG)
 def broker_sets(context):
     def queues(topic):
         found = printed({"namesrv": names.address}, "topic", "describe", topic)["brokers"]
@@ -99,7 +99,7 @@ def broker_sets(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-manages-groups-and-offsets")
+@test("console.browser-manages-groups-and-offsets", speed=Speed.LONG)
 def groups(context):
     def offsets():
         return [queue["consumerOffset"] for queue in printed(where, "group", "lag", "billing", "-t", "orders")["queues"]]
@@ -154,7 +154,7 @@ def groups(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-manages-users-and-rules")
+@test("console.browser-manages-users-and-rules", speed=Speed.LONG)
 def users(context):
     def may_send():
         return call(where["broker"], bob, 310, send_ext("orders", 0), b"x").code == 0
@@ -226,7 +226,7 @@ def users(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-shows-hostile-text-as-text")
+@test("console.browser-shows-hostile-text-as-text", speed=Speed.LONG)
 def hostile(context):
     _, where = up(context)
     browser = ConsoleBrowser(context, where["console"])
@@ -272,7 +272,7 @@ def hostile(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-lists-ten-thousand-topics")
+@test("console.browser-lists-ten-thousand-topics", speed=Speed.HEAVY)
 def many(context):
     def shows(first, last):
         names = [f"topic-{n}" for n in (range(first, last + 1) if first < last else range(first, last - 1, -1))]
@@ -322,7 +322,7 @@ def many(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-pages-through-messages")
+@test("console.browser-pages-through-messages", speed=Speed.LONG)
 def paging(context):
     def bodies(table, pages):
         seen = browser.column(table, 5)
@@ -351,7 +351,7 @@ def paging(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-shows-failed-and-hanging-requests")
+@test("console.browser-shows-failed-and-hanging-requests", speed=Speed.LONG)
 def failures(context):
     names = NameServer(context)
     broker = context.broker(f"namesrvAddr={names.address}")

@@ -9,7 +9,7 @@ from console_api_tests import printed, secured
 from harness.broker import pull_ext, send_ext
 from harness.console import ConsoleBrowser, ask, serve, shared, up
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import Session, login, rules
 from harness.tool import command, gantry
 from harness.wait import until
@@ -77,7 +77,7 @@ def follow_finding(context, where, check, group):
     return browser
 
 
-@test("console.browser-incident-stuck-consumer")
+@test("console.browser-incident-stuck-consumer", speed=Speed.LONG)
 def stuck(context):
     where, ids = shop(context, [f"order {n}" for n in range(5)])
     shipping, billing = healthy(where), Consumer(where["broker"], "billing")
@@ -96,7 +96,7 @@ def stuck(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-incident-wrong-tag")
+@test("console.browser-incident-wrong-tag", speed=Speed.LONG)
 def wrong_tag(context):
     where, ids = shop(context, [f"order {n}" for n in range(30)])
     shipping, audit = healthy(where), Consumer(where["broker"], "audit", "payed")
@@ -116,7 +116,7 @@ def wrong_tag(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-incident-poison-message")
+@test("console.browser-incident-poison-message", speed=Speed.LONG)
 def poison(context):
     body = '{"order":1,"amount":"NaN"}'
     where, ids = shop(context, ['{"order":0,"amount":12}', body])
@@ -142,7 +142,7 @@ def poison(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-resends-in-bulk-on-several-broker-sets")
+@test("console.browser-resends-in-bulk-on-several-broker-sets", speed=Speed.LONG)
 def bulk(context):
     def resent():
         return sorted(body for consumer in consumers for body in consumer.retried())
@@ -188,7 +188,7 @@ def bulk(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-searches-and-exports")
+@test("console.browser-searches-and-exports", speed=Speed.LONG)
 def search(context):
     where, _ = shop(context, [])
     gantry(where["namesrv"], "produce", "orders", "hay", "--repeat", 5000)
@@ -229,7 +229,7 @@ def search(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-tells-a-team-what-it-may-not-see")
+@test("console.browser-tells-a-team-what-it-may-not-see", speed=Speed.LONG)
 def team(context):
     where = secured(context)
     Session(where["broker"], ADMIN).create_user("shop", rules("Allow", "Get", "Group:billing"))
@@ -249,7 +249,7 @@ def team(context):
     browser.sees("Consumer group billing.*Consumers online")
 
 
-@test("console.browser-tabs-share-the-login")
+@test("console.browser-tabs-share-the-login", speed=Speed.LONG)
 def tabs(context):
     console = shared(context, secured(context)["namesrv"], "--users")
     browser = ConsoleBrowser(context)

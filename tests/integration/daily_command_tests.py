@@ -15,7 +15,7 @@ from example_tests import TAB_IN_ZSH
 from harness.broker import Broker, send_ext
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import Context, test
+from harness.runner import Context, Speed, test
 from harness.tenants import ADMIN, MARKER, USERS
 from harness.terminal import Terminal
 from harness.tool import command, gantry
@@ -146,7 +146,7 @@ def search_progress(context: Context) -> None:
     assert bodies([first, *pages(run, *words, cursor=first["next"])]) == sent
 
 
-@test("cli.daily-commands-on-rocketmq-4")
+@test("cli.daily-commands-on-rocketmq-4", speed=Speed.HEAVY)
 def on_release_4(context: Context) -> None:
     run = OldCluster(context, "apache-4.9").tool
     assert "RocketMQ 4 has no attributes" in run("topic", "create", "orders", "--type", "fifo", "--queues", 1).stderr
@@ -296,7 +296,7 @@ def up_without_profile(context: Context) -> None:
     assert "other commands use profile prod" in terminal.start(up, "Ctrl-C").log.read_text()
 
 
-@test("cli.completes-names-and-values")
+@test("cli.completes-names-and-values", speed=Speed.LONG)
 def completion(context: Context) -> None:
     for shell in ("zsh", "fish"):
         install.need_tool(shell, shell)

@@ -11,7 +11,7 @@ from harness.broker import send_ext
 from harness.group import Group
 from harness.mock_s3 import MockS3
 from harness.prometheus import Prometheus
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from wire import remoting
 
@@ -86,7 +86,7 @@ class Dashboard:
             raise AssertionError(f"{title} in {namespace} shows {values()}, expected {wanted}") from error
 
 
-@test("dashboards.show-members-that-are-down")
+@test("dashboards.show-members-that-are-down", speed=Speed.LONG)
 def members(context):
     board = Dashboard(context)
     board.shows("Healthy members", [3, 3, 0])
@@ -111,7 +111,7 @@ def members(context):
     board.shows("Unavailable broker sets", [0], "bank")
 
 
-@test("dashboards.count-each-consumer-dead-letter-and-refusal-once")
+@test("dashboards.count-each-consumer-dead-letter-and-refusal-once", speed=Speed.LONG)
 def counts(context):
     board = Dashboard(context)
     for title in ("Dead letters (last hour)", "Server errors (last 5 minutes)", "Refused logins (last 5 minutes)"):
@@ -146,7 +146,7 @@ def counts(context):
     assert len(board.series("CPU usage")) == 3
 
 
-@test("dashboards.show-one-group")
+@test("dashboards.show-one-group", speed=Speed.LONG)
 def one_group(context):
     board = Dashboard(context, name="group")
     with board.leader.connect() as connection:
@@ -178,7 +178,7 @@ def one_group(context):
     board.shows("Dead letters (last hour)", [1])
 
 
-@test("dashboards.show-tiered-storage")
+@test("dashboards.show-tiered-storage", speed=Speed.LONG)
 def tiered_storage(context):
     s3 = MockS3(context)
     board = Dashboard(context, tier_tests.tiered(context, "s3://mq/tier", members=3, variables=s3.variables))
@@ -192,7 +192,7 @@ def tiered_storage(context):
         until(title, lambda title=title, wanted=(label, value): any(wanted in each.items() for each, _ in board.series(title)))
 
 
-@test("dashboards.show-deduplication-and-quotas")
+@test("dashboards.show-deduplication-and-quotas", speed=Speed.LONG)
 def tenants(context):
     board = Dashboard(context)
     dedup_tests.create(board.leader)

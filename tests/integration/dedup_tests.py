@@ -19,7 +19,7 @@ from harness.group import Group
 from harness.lossy_proxy import LossyProxy
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
 from harness.wait import until
@@ -251,7 +251,7 @@ def ignored_properties(context):
     assert "dedup" not in (broker.store / "config/topics.json").read_text()
 
 
-@test("upgrade.digests-of-the-earlier-release-still-match")
+@test("upgrade.digests-of-the-earlier-release-still-match", speed=Speed.LONG)
 def earlier_digests(context):
     broker = context.broker()
     broker.binaries = earlier_binaries()
@@ -443,7 +443,7 @@ producer.shutdown()
 """
 
 
-@test("dedup.client-cpp-retries-with-a-new-id-and-needs-a-key")
+@test("dedup.client-cpp-retries-with-a-new-id-and-needs-a-key", speed=Speed.HEAVY)
 def cpp_client_retries(context):
     def send_to(namesrv, topic):
         command = [sys.executable, "-c", CPP_PRODUCER, install.cpp_client(), namesrv, topic]
@@ -462,7 +462,7 @@ def grpc_client_retries(language, context):
 
 
 for each in steady_clients.LANGUAGES:
-    test(f"dedup.client-{each}-fails-over")(functools.partial(remoting_client_fails_over, each))
-    test(f"dedup.client-{each}-retries")(functools.partial(remoting_client_retries, each))
+    test(f"dedup.client-{each}-fails-over", speed=Speed.HEAVY)(functools.partial(remoting_client_fails_over, each))
+    test(f"dedup.client-{each}-retries", speed=Speed.HEAVY)(functools.partial(remoting_client_retries, each))
 for each in ("java", "go", "python", "node"):
-    test(f"dedup.client-grpc-{each}-retries")(functools.partial(grpc_client_retries, each))
+    test(f"dedup.client-grpc-{each}-retries", speed=Speed.HEAVY)(functools.partial(grpc_client_retries, each))

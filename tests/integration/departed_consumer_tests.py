@@ -8,7 +8,7 @@ from forwarding_tests import leading
 from grpc_tests import GROUP, TOPIC, broker_set, start
 from harness.broker import pull_ext
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from rpc.client import Client as GrpcClient
 from waiting_tests import Client, done
@@ -53,7 +53,7 @@ def pops(context):
     assert delivered(staying.answer_to(waiting)) == delivered(leaving.answer_to(other)) == [(b"job", 0)]
 
 
-@test("departed.lite-polls-through-a-follower")
+@test("departed.lite-polls-through-a-follower", speed=Speed.LONG)
 def lite_polls(context):
     _, leader, follower = broker_set(context)
     admin, closing = Client(leader), follower.connect()
@@ -71,7 +71,7 @@ def lite_polls(context):
     assert delivered(admin.call(LITE_POP, fields)) == [(b"hello", 0)]
 
 
-@test("departed.pulls-through-a-stopped-leader")
+@test("departed.pulls-through-a-stopped-leader", speed=Speed.LONG)
 def pulls(context):
     group, stopped, _ = broker_set(context, "forwardAfterStopMillis=80000")
     keeps_it_running = Client(stopped)
@@ -106,7 +106,7 @@ def check_cancelled_receives(entry, leader):
     assert [(one.body, one.system_properties.delivery_attempt) for one in running.received(waiting)] == [(b"job", 1)]
 
 
-@test("departed.grpc-receives-through-a-follower")
+@test("departed.grpc-receives-through-a-follower", speed=Speed.LONG)
 def grpc_follower(context):
     _, leader, follower = broker_set(context)
     check_cancelled_receives(follower, leader)

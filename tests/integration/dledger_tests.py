@@ -15,7 +15,7 @@ from driver import install
 from driver.target import BROKER_MAIN, Apache, Process, java_command
 from harness.broker import create_topic, free_port, pull, read_queue, send_ext
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
@@ -208,17 +208,17 @@ def converts(context, jars, has_timers):
         assert client.call(30, {"topic": "SCHEDULE_TOPIC_XXXX", "queueId": "3"}).ext["offset"] == "1"
 
 
-@test("dledger.a-group-of-5.5")
+@test("dledger.a-group-of-5.5", speed=Speed.HEAVY)
 def release_5(context):
     converts(context, "apache", has_timers=True)
 
 
-@test("dledger.a-group-of-4.9")
+@test("dledger.a-group-of-4.9", speed=Speed.HEAVY)
 def release_4(context):
     converts(context, "apache-4.9", has_timers=False)
 
 
-@test("dledger.refusals-and-a-second-attempt")
+@test("dledger.refusals-and-a-second-attempt", speed=Speed.HEAVY)
 def refusals(context):
     old = DledgerGroup(context, "apache-4.9", members=1)
     bodies = fill(old)
@@ -254,7 +254,7 @@ def refusals(context):
     check_converted(ours, bodies)
 
 
-@test("dledger.a-log-on-another-disk")
+@test("dledger.a-log-on-another-disk", speed=Speed.HEAVY)
 def another_disk(context):
     old = DledgerGroup(context, "apache", members=1)
     bodies = fill(old)

@@ -12,7 +12,7 @@ from driver import install
 from harness.forwarder import Forwarder
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 
 CONSUMERS = 20
@@ -82,7 +82,7 @@ class Scene:
         )
 
 
-@test("failover.a-lost-host-with-one-set-and-with-four")
+@test("failover.a-lost-host-with-one-set-and-with-four", speed=Speed.HEAVY)
 def lost_host(context):
     classes = install.java_classes("java5", ["failover"])
     scenes = [Scene(context, sets, classes) for sets in (1, 4)]

@@ -10,7 +10,7 @@ import request_codes
 from harness.broker import BINARIES, read_queue, send_ext
 from harness.group import Group
 from harness.rolling import earlier_binaries
-from harness.runner import test
+from harness.runner import Speed, test
 
 SMALL_FILES = ("mappedFileSizeCommitLog=65536", "maxMessageSize=16384")
 COUNT = 20
@@ -62,7 +62,7 @@ def add_members(group):
         group.join(late)
 
 
-@test("first-release.a-member-that-joined-later-continues-after-the-consumers")
+@test("first-release.a-member-that-joined-later-continues-after-the-consumers", speed=Speed.LONG)
 def joined_later(context):
     group = of_the_first_release(context)
     empty_the_queues(group, {("slow", 0): 5, ("offline", 0): COUNT, ("offline", 1): COUNT})
@@ -85,7 +85,7 @@ def joined_later(context):
         assert [read_queue(member, "idle", queue) for queue in (0, 1)] == [{COUNT: b"new"}] * 2, member.address
 
 
-@test("first-release.rebuilt-queues-continue-after-the-consumers")
+@test("first-release.rebuilt-queues-continue-after-the-consumers", speed=Speed.LONG)
 def rebuilt(context):
     group = of_the_first_release(context)
     [broker] = group.members
@@ -99,7 +99,7 @@ def rebuilt(context):
     assert [send(broker, "idle", queue, b"new") for queue in range(3)] == [COUNT, 5, 0]
 
 
-@test("first-release.a-rolling-upgrade-is-refused-and-its-remedy-works")
+@test("first-release.a-rolling-upgrade-is-refused-and-its-remedy-works", speed=Speed.LONG)
 def refused(context):
     group = of_the_first_release(context)
     add_members(group)

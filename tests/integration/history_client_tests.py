@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from driver import install
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.steady_clients import grpc_client
 from harness.tool import gantry
 from harness.wait import until
@@ -132,10 +132,11 @@ def every_fate(language, context):
 
 
 for name in (*REMOTING, *LANGUAGES):
-    test(f"history-clients.{name if name in REMOTING else f'grpc-{name}'}")(functools.partial(every_fate, name))
+    test(f"history-clients.{name if name in REMOTING else f'grpc-{name}'}", speed=Speed.HEAVY)(
+        functools.partial(every_fate, name))
 
 
-@test("history-clients.mqadmin-shows-a-grpc-client")
+@test("history-clients.mqadmin-shows-a-grpc-client", speed=Speed.HEAVY)
 def mqadmin(context):
     scene = Scene(context, "python")
     sent = scene.agent.send("Plain", "once")
@@ -148,7 +149,7 @@ def mqadmin(context):
     assert rows == [("Pub", "-", "127.0.0.1", "success"), *deliveries], lines
 
 
-@test("history-clients.agrees-with-the-traces-of-java")
+@test("history-clients.agrees-with-the-traces-of-java", speed=Speed.HEAVY)
 def agreement(context):
     scene = Scene(context, "java5")
     ids = {body: scene.agent.send("Plain", body, key=body) for body in OUTCOMES}

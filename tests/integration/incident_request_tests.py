@@ -11,7 +11,7 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.placement import Sets
 from harness.request_rows import MESSAGE_ID, TAG
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import ADMIN, OWN, SECRET, USERS, Session, Tenants, login, rules
 from harness.tiered_sets import Site, uploads
 from harness.tool import gantry
@@ -310,7 +310,7 @@ def permissions(context):
     assert Session(tenants.broker.address, login("tenant")).call(TRENDS).code == REFUSED
 
 
-@test("trends.sum-all-members-and-outlast-a-leader-change")
+@test("trends.sum-all-members-and-outlast-a-leader-change", speed=Speed.LONG)
 def trends(context):
     names, group = started(context, 3)
     leader = group.leader()
@@ -352,7 +352,7 @@ def trends(context):
     until("the former leader's samples", lambda: summary() == (108, 6, 104))
 
 
-@test("tier.a-lost-leadership-is-no-bucket-failure")
+@test("tier.a-lost-leadership-is-no-bucket-failure", speed=Speed.LONG)
 def lost_leadership(context):
     site = Site(context)
     group = site.group(members=3)

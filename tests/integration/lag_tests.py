@@ -10,7 +10,7 @@ from harness.broker import pull_ext, send_ext
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, Stage
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from quota_tests import with_names
@@ -334,7 +334,7 @@ def removed(context):
         all_show(0)
 
 
-@test("lag.waiting-retries-have-their-own-figure-also-after-a-failover-and-a-restart")
+@test("lag.waiting-retries-have-their-own-figure-also-after-a-failover-and-a-restart", speed=Speed.LONG)
 def retries(context):
     names = NameServer(context)
     group = Group(context, f"namesrvAddr={names.address}", "messageDelayLevel=1s 1h 2h")

@@ -5,7 +5,7 @@ import zlib
 
 from grpc_tests import GROUP, TOPIC, broker_set, one_broker
 from harness.broker import send_ext
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from rpc import http2
 from rpc.client import SERVICE, Client, message, ok, protocol, time_of
@@ -72,7 +72,7 @@ def silent(context):
     assert Client(broker.grpc).take(TOPIC, GROUP)[0].body == b"held"
 
 
-@test("leases.of-a-response-that-may-have-missed-its-deadline")
+@test("leases.of-a-response-that-may-have-missed-its-deadline", speed=Speed.LONG)
 def missed_deadline(context):
     """Only one consumer shows in time that it has its response. All keep sending heartbeats afterwards."""
     broker = one_broker(context)

@@ -5,7 +5,7 @@ from access_tests import ADMIN, ALICE, REFUSED, call, with_alice
 from harness.broker import pull, send_ext
 from harness.group import Group
 from harness.limited import little, peak_bytes
-from harness.runner import test
+from harness.runner import Speed, test
 from wire import remoting
 
 ENABLED = ("enableLmq=true", "enableMultiDispatch=true")
@@ -76,7 +76,7 @@ def rights(context):
     ]
 
 
-@test("light-queues.a-million-in-one-gibibyte")
+@test("light-queues.a-million-in-one-gibibyte", speed=Speed.HEAVY)
 def million(context):
     broker = context.broker(*ENABLED, "mappedFileSizeCommitLog=67108864", inside=little(context, memory=1 << 30))
     broker.start()

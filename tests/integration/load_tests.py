@@ -10,7 +10,7 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, Stage
 from harness.quotas import limit
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from lag_tests import commit, postpone, produce, send_back, subscribe, succeed
@@ -239,7 +239,7 @@ def permissions(context):
         assert call(broker.address, ADMIN, SUMMARIES, fields).code == 0, fields
 
 
-@test("loads.only-the-leader-responds-and-it-knows-all-grpc-consumers")
+@test("loads.only-the-leader-responds-and-it-knows-all-grpc-consumers", speed=Speed.LONG)
 def members(context):
     names = NameServer(context)
     group = Group(context, f"namesrvAddr={names.address}")

@@ -5,7 +5,7 @@ from harness.broker import BINARIES, check_acked
 from harness.group import Group, Recorder
 from harness.peer_frames import HEADER_HELLO, Connection, fields
 from harness.rolling import earlier_binaries
-from harness.runner import test
+from harness.runner import Speed, test
 from stranger_tests import attack, everything, terms_of
 from upgrade_tests import requires_proofs
 
@@ -57,7 +57,7 @@ def check_strangers_are_refused(group):
     gone.start()
 
 
-@test("member-secret.follows-access-control-member-by-member")
+@test("member-secret.follows-access-control-member-by-member", speed=Speed.LONG)
 def member_by_member(context):
     """Access control goes on, gets other credentials, goes off and on again, and gets a raftSecretFile."""
     group = started(context)
@@ -94,7 +94,7 @@ def strangers(context):
         assert not any(HEADER_PROOF in fields(header) for header in caller.until_closed())
 
 
-@test("upgrade.with-access-control-and-back")
+@test("upgrade.with-access-control-and-back", speed=Speed.LONG)
 def upgrade(context):
     earlier = earlier_binaries()
     group = started(context, *SECURED, binaries=earlier)

@@ -8,7 +8,7 @@ from apache_store_tests import ApacheHere, check, send
 from doctor_tests import findings, started
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from refusal_tests import refused
@@ -54,7 +54,7 @@ def advised_key(context):
     assert len(group.ask_leader("GET", "/v1/members")[1]["members"]) == 3
 
 
-@test("apache-store.only-one-replica-is-taken-over")
+@test("apache-store.only-one-replica-is-taken-over", speed=Speed.HEAVY)
 def one_takeover(context):
     apache = ApacheHere(context.work)
     context.processes.append(apache)
@@ -127,7 +127,7 @@ def namesrv_restart(context):
     Client(rival).send("Orders", b"x")
 
 
-@test("name-conflict.a-rival-gains-nothing-from-a-failover")
+@test("name-conflict.a-rival-gains-nothing-from-a-failover", speed=Speed.LONG)
 def failover(context):
     names, group = started(context, 3)
     rival = context.broker(f"namesrvAddr={names.address}", store="rival")
@@ -155,7 +155,7 @@ def made_again(context):
     assert not names.master("before") and CONFLICT not in findings(names.address)
 
 
-@test("name-conflict.an-empty-store-replaces-a-lost-host")
+@test("name-conflict.an-empty-store-replaces-a-lost-host", speed=Speed.LONG)
 def lost_host(context):
     names = NameServer(context)
     settings = f"namesrvAddr={names.address}", "registerNameServerPeriod=10000"

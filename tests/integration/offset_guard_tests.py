@@ -5,7 +5,7 @@ import json
 import request_codes as codes
 from fork_tests import SETTINGS, Consumer, consumed, recreate, refuses_commit, restored, send
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from waiting_tests import Client, done, started
 from wire import remoting
 
@@ -53,7 +53,7 @@ def late_consumer(context):
     assert stored(late) == 15
 
 
-@test("forks.consumers-that-commit-through-a-follower-are-told-apart")
+@test("forks.consumers-that-commit-through-a-follower-are-told-apart", speed=Speed.LONG)
 def forwarded(context):
     group = Group(context, *SETTINGS)
     group.start()

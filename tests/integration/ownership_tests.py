@@ -9,7 +9,7 @@ from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED, call
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from tier_tests import topic_ext
@@ -159,12 +159,12 @@ def trial(context, seeds):
             model.prune(namespace)
 
 
-@test("ownership.random-steps")
+@test("ownership.random-steps", speed=Speed.HEAVY)
 def fixed_seeds(context):
     trial(context, (0, 2, 278199328))
 
 
-@test("ownership.random-steps-of-fresh-seeds")
+@test("ownership.random-steps-of-fresh-seeds", speed=Speed.LONG)
 def fresh_seeds(context):
     first = random.randrange(1 << 30)
     trial(context, range(first, first + 30))
@@ -221,7 +221,7 @@ def forgery(context):
     mq.wait(mq.apply("group", "team", "forged", {"group": records}), "Refused")
 
 
-@test("ownership.users-of-a-lost-namespace-are-disabled")
+@test("ownership.users-of-a-lost-namespace-are-disabled", speed=Speed.LONG)
 def lost_namespace(context):
     mq = Cluster(context)
     mq.wait(mq.apply("user", "team", "app"))

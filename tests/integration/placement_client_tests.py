@@ -6,7 +6,7 @@ import subprocess
 import time
 
 from harness.placement import Sets
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.steady_clients import grpc_client
 from harness.tool import command
 from harness.wait import until
@@ -34,7 +34,7 @@ class Ledger:
             return self.sent - self.got
 
 
-@test("placement-clients.a-move-fails-no-send-and-loses-no-message")
+@test("placement-clients.a-move-fails-no-send-and-loses-no-message", speed=Speed.HEAVY)
 def moved(context):
     sets = Sets(context, "ab", "messageDelayLevel=3s", "transactionCheckInterval=5000")
     grpc = sets.groups["a"].members[0].grpc
@@ -93,7 +93,7 @@ def moved(context):
         until(f"the messages of {ledger.group}", lambda ledger=ledger: not ledger.missing(), WAIT_SECONDS)
 
 
-@test("placement-clients.grpc-sends-pass-the-moment-at-which-a-set-leaves")
+@test("placement-clients.grpc-sends-pass-the-moment-at-which-a-set-leaves", speed=Speed.HEAVY)
 def without_a_pause(context):
     sets = Sets(context, "ab")
     agent = grpc_client(context, "go", sets.groups["a"].members[0].grpc)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from libraries import yaml
 from harness.placement import Sets
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from page import example
 from placement_tests import READ, READ_WRITE, commit, offset_of
@@ -64,7 +64,7 @@ def choices(context):
     until("c to leave", lambda: sets.status("global").get("placement", [{}])[-1].get("state") == "leaving")
 
 
-@test("placement-operator.a-new-set-gets-only-the-topics-that-may-grow")
+@test("placement-operator.a-new-set-gets-only-the-topics-that-may-grow", speed=Speed.LONG)
 def new_set(context):
     sets = Sets(context, "ab")
     sets.start_operator("ab")
@@ -98,7 +98,7 @@ def new_set(context):
     assert sets.route("on-one") == open_on("a")
 
 
-@test("placement-operator.a-move-survives-a-kill-in-each-state")
+@test("placement-operator.a-move-survives-a-kill-in-each-state", speed=Speed.LONG)
 def killed(context):
     sets = Sets(context, "ab", members=3)
     sets.start_operator("ab")
@@ -130,7 +130,7 @@ def killed(context):
     until("a to be readable again", lambda: sets.route("orders") == {"a": READ, "b": READ_WRITE})
 
 
-@test("placement-operator.a-removed-set-is-replaced-unless-the-topic-is-fixed")
+@test("placement-operator.a-removed-set-is-replaced-unless-the-topic-is-fixed", speed=Speed.LONG)
 def removed(context):
     sets = Sets(context, "ab")
     sets.tool("topic", "create", "large", "--queues", 64, "--broker", "a")
@@ -173,7 +173,7 @@ def removed(context):
     sets.wait("fifo")
 
 
-@test("placement-scale.a-sixth-set-joins-two-thousand-topics")
+@test("placement-scale.a-sixth-set-joins-two-thousand-topics", speed=Speed.HEAVY)
 def scale(context):
     sets = Sets(context, "abcde")
     sets.start_operator("abcde", "checkIntervalMillis=30000")
@@ -200,7 +200,7 @@ def scale(context):
     assert len(sets["f"].must(43).body.split(b"@g")) == len(topics) + 1
 
 
-@test("placement-operator.a-set-that-rejects-messages-is-not-ready")
+@test("placement-operator.a-set-that-rejects-messages-is-not-ready", speed=Speed.LONG)
 def rejecting(context):
     sets = Sets(context, "ab")
     sets.groups["b"].leader().request("PUT", "/v1/maintenance")

@@ -7,7 +7,7 @@ import time
 
 import request_codes as codes
 from harness.placement import Sets
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import ADMIN, USERS, Session, login, rules
 from harness.terminal import Terminal
 from harness.transactions import COMMIT, NO_CHECKS, Producer
@@ -65,7 +65,7 @@ def joining(context):
     assert sets["b"].must(290012).body == a.must(290012).body
 
 
-@test("placement.a-leaving-set-waits-for-every-kind-of-message")
+@test("placement.a-leaving-set-waits-for-every-kind-of-message", speed=Speed.LONG)
 def leaving(context):
     sets, a = orders_on_a(context, NO_CHECKS, "messageDelayLevel=1s")
 
@@ -100,7 +100,7 @@ def leaving(context):
     assert "billing has not consumed 1" in sets.tool("topic", "describe", "orders").stdout
 
 
-@test("placement.a-leaving-set-waits-for-the-backlog-of-a-dropped-topic")
+@test("placement.a-leaving-set-waits-for-the-backlog-of-a-dropped-topic", speed=Speed.LONG)
 def dropped(context):
     sets, a = orders_on_a(context, *USERS, "authorizationEnabled=true", user=ADMIN)
     a.create_user("shop", rules("Allow", "Sub", "Topic:orders", "Topic:other", "Group:billing"))
@@ -123,7 +123,7 @@ def dropped(context):
     online.must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
 
 
-@test("placement.a-retired-set-stays-closed-and-can-join-again")
+@test("placement.a-retired-set-stays-closed-and-can-join-again", speed=Speed.LONG)
 def retired(context):
     sets, a = orders_on_a(context, *USERS, "authorizationEnabled=true", user=ADMIN)
     a.create_user("shop", rules("Allow", "All", "Topic:orders"))
@@ -201,7 +201,7 @@ def manual(context):
     assert not missing_lines(shown, sets.tool("topic", "describe", "orders").stdout)
 
 
-@test("placement.a-reset-replays-the-messages-of-a-retired-set")
+@test("placement.a-reset-replays-the-messages-of-a-retired-set", speed=Speed.LONG)
 def replayed(context):
     sets, a = orders_on_a(context)
     sets.place("orders", "b")
@@ -260,7 +260,7 @@ def user_on_some_sets(context):
     assert "eve" not in sets.tool("user", "list").stdout
 
 
-@test("placement.the-last-writable-set-stays-open")
+@test("placement.the-last-writable-set-stays-open", speed=Speed.LONG)
 def last_writable(context):
     sets = Sets(context, "abc")
     sets.tool("topic", "create", "orders", "--broker", "a", "--permission", "r")

@@ -9,7 +9,7 @@ from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED
 from driver import install
 from harness.broker import create_topic, pull_ext, send_ext
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from wire import remoting
@@ -108,7 +108,7 @@ def verdicts_of_rocketmq(home, asked):
     return [line == "allowed" for line in done.stdout.splitlines() if line in ("allowed", "denied")]
 
 
-@test("access.imported-users-have-the-rights-of-rocketmq-4")
+@test("access.imported-users-have-the-rights-of-rocketmq-4", speed=Speed.HEAVY)
 def same_rights(context):
     names = NameServer(context)
     broker = context.broker("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS,

@@ -9,7 +9,7 @@ from driver import install
 from harness.broker import BINARIES, Load, StartError, check_acked, send_ext
 from harness.disk import SmallDisk
 from harness.group import Group
-from harness.runner import Skip, test
+from harness.runner import Skip, Speed, test
 from harness.shim import shimmed
 from harness.wait import until
 
@@ -112,7 +112,7 @@ def full_disk(context, kind):
 
 
 for each_kind, package in (("ext4", "e2fsprogs"), ("xfs", "xfsprogs"), ("btrfs", "btrfs-progs")):
-    @test(f"platform.starts-serves-and-frees-space-on-full-{each_kind}")
+    @test(f"platform.starts-serves-and-frees-space-on-full-{each_kind}", speed=Speed.QUICK if each_kind == "ext4" else Speed.LONG)
     def on_kind(context, kind=each_kind, package=package):
         if os.geteuid() == 0:
             install.need_tool(f"mkfs.{kind}", package)

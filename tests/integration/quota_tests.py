@@ -19,7 +19,7 @@ from harness.console import ConsoleBrowser, up
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.quotas import limit, put
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until
@@ -403,7 +403,7 @@ def manual(context):
     assert [quota["name"] for quota in json.loads(terminal.run("gantry --json quota list"))["quotas"]] == ["*", "shop%*"]
 
 
-@test("console.browser-manages-quotas")
+@test("console.browser-manages-quotas", speed=Speed.LONG)
 def console(context):
     _, where = up(context)
     browser = ConsoleBrowser(context, where["console"])
@@ -449,6 +449,6 @@ def grpc_client_copes(language, context):
 
 
 for each in agent.LANGUAGES:
-    test(f"quota.client-grpc-{each}-copes")(functools.partial(grpc_client_copes, each))
+    test(f"quota.client-grpc-{each}-copes", speed=Speed.HEAVY)(functools.partial(grpc_client_copes, each))
 for each in steady_clients.LANGUAGES:
-    test(f"quota.client-{each}-copes")(functools.partial(stock_client_copes, each))
+    test(f"quota.client-{each}-copes", speed=Speed.HEAVY)(functools.partial(stock_client_copes, each))

@@ -18,7 +18,7 @@ from harness.broker import Load, StartError, check_acked, offsets_and_bodies, pu
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.shim import shimmed
 from harness.tiered_sets import HALF, end_transaction
 from harness.tool import gantry
@@ -116,7 +116,7 @@ def damage_queues(member, sent):
         fault(queue_file(member, topic), len(sent[topic]))
 
 
-@test("repair.uploads-lose-nothing-to-the-leaders-disk")
+@test("repair.uploads-lose-nothing-to-the-leaders-disk", speed=Speed.HEAVY)
 def uploads(context):
     names, authority = NameServer(context), Authority(context.work / "ca.pem")
     tls = members_tls(authority.issue(context.work / "member.pem", SET), authority.path)
@@ -149,7 +149,7 @@ def uploads(context):
     assert "repairs of corrupt data" in gantry(names.address, "tier", "status").stdout
 
 
-@test("repair.short-and-missing-log-files")
+@test("repair.short-and-missing-log-files", speed=Speed.HEAVY)
 def lost_files(context):
     group = Group(context, *tiered_settings(context))
     leader = tiered_leader(group)
@@ -199,17 +199,17 @@ def lose_file_with_pending_messages(context, is_offloaded):
     assert leader.metric("gantry_store_repairs_total") >= 1
 
 
-@test("repair.pending-messages-of-a-lost-oldest-file")
+@test("repair.pending-messages-of-a-lost-oldest-file", speed=Speed.HEAVY)
 def pending(context):
     lose_file_with_pending_messages(context, is_offloaded=False)
 
 
-@test("repair.pending-messages-of-a-lost-offloaded-file")
+@test("repair.pending-messages-of-a-lost-offloaded-file", speed=Speed.HEAVY)
 def pending_offloaded(context):
     lose_file_with_pending_messages(context, is_offloaded=True)
 
 
-@test("repair.the-bucket-serves-a-lost-offloaded-file")
+@test("repair.the-bucket-serves-a-lost-offloaded-file", speed=Speed.HEAVY)
 def lost_offloaded(context):
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h"))
     acked = send(broker, "T")
@@ -221,7 +221,7 @@ def lost_offloaded(context):
     check_consumer(broker, "T", acked)
 
 
-@test("repair.the-bucket-serves-a-corrupt-offloaded-file")
+@test("repair.the-bucket-serves-a-corrupt-offloaded-file", speed=Speed.HEAVY)
 def corrupt_offloaded(context):
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h"))
     acked = send(broker, "T", size=5000)
@@ -232,7 +232,7 @@ def corrupt_offloaded(context):
     check_consumer(broker, "T", acked)
 
 
-@test("repair.oldest-files-without-tiering")
+@test("repair.oldest-files-without-tiering", speed=Speed.HEAVY)
 def oldest_files(context):
     group = Group(context, *SETTINGS)
     leader = started(group)
@@ -254,7 +254,7 @@ def oldest_files(context):
         until("retention", lambda: client.call(329, {}).code == 0 and log_of(leader)["begin"] > 2 * FILE_BYTES)
 
 
-@test("repair.files-lost-past-the-checkpoint-stop-the-start")
+@test("repair.files-lost-past-the-checkpoint-stop-the-start", speed=Speed.HEAVY)
 def past_the_checkpoint(context):
     group = Group(context, *SETTINGS)
     leader = started(group)
@@ -274,7 +274,7 @@ def past_the_checkpoint(context):
     assert "log files are missing" in member.log_text() and member.process.wait(30) != 0
 
 
-@test("repair.the-deduplication-index-is-rebuilt")
+@test("repair.the-deduplication-index-is-rebuilt", speed=Speed.HEAVY)
 def deduplication(context):
     group = Group.of_one(context, *tiered_settings(context))
     broker = tiered_leader(group)
@@ -289,12 +289,12 @@ def deduplication(context):
         assert broker.metric("gantry_store_repairs_total") == (name != "none"), name
 
 
-@test("repair.queues-keep-their-bounds-over-a-restart")
+@test("repair.queues-keep-their-bounds-over-a-restart", speed=Speed.HEAVY)
 def restart(context):
     check_queue_bounds(tiered_leader(Group.of_one(context, *tiered_settings(context))))
 
 
-@test("repair.queues-keep-their-bounds-without-tiering")
+@test("repair.queues-keep-their-bounds-without-tiering", speed=Speed.HEAVY)
 def restart_without_tiering(context):
     broker = context.broker(*(each for each in tiered_settings(context) if not each.startswith("tier")))
     broker.expect_errors = ERRORS
@@ -313,7 +313,7 @@ def check_queue_bounds(broker):
         end()
 
 
-@test("repair.the-timer-index-is-rebuilt")
+@test("repair.the-timer-index-is-rebuilt", speed=Speed.HEAVY)
 def timers(context):
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context)))
     broker.expect_errors = (*ERRORS, "reading the timer index failed")
@@ -329,7 +329,7 @@ def timers(context):
         until(f"the timers of {topic}", lambda topic=topic: len(read_queue(broker, topic, 0)) == COUNT)
 
 
-@test("repair.reads-and-catch-up-without-tiering")
+@test("repair.reads-and-catch-up-without-tiering", speed=Speed.HEAVY)
 def reads(context):
     group = Group(context, *SETTINGS)
     leader = started(group)
@@ -349,7 +349,7 @@ def reads(context):
     group.equal_logs()
 
 
-@test("repair.a-leader-with-read-errors-hands-over")
+@test("repair.a-leader-with-read-errors-hands-over", speed=Speed.HEAVY)
 def read_errors(context):
     link = context.work / "bad"
     group = Group(context, *tiered_settings(context), inside=lambda: shimmed(context, SHIM_BAD_PAGE=link))
@@ -374,7 +374,7 @@ def accept_loss(names, leader, acked):
     assert not status(leader)["error"]
 
 
-@test("repair.a-single-broker-needs-consent")
+@test("repair.a-single-broker-needs-consent", speed=Speed.HEAVY)
 def single(context):
     names = NameServer(context)
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), f"namesrvAddr={names.address}"))
@@ -420,7 +420,7 @@ def lose_the_only_copy(context, is_offloaded):
     return names, broker, lambda: overwrite(log_file(broker), 0, good)
 
 
-@test("repair.nothing-is-skipped-before-a-copy-returns")
+@test("repair.nothing-is-skipped-before-a-copy-returns", speed=Speed.HEAVY)
 def copy_returns(context):
     _, broker, restore = lose_the_only_copy(context, is_offloaded=False)
     broker.stop()
@@ -431,7 +431,7 @@ def copy_returns(context):
         until(topic, lambda topic=topic: list(read_queue(broker, topic, 0).values()) == [b"the only copy", b"later"])
 
 
-@test("repair.lost-pending-messages-keep-their-file-until-consent")
+@test("repair.lost-pending-messages-keep-their-file-until-consent", speed=Speed.HEAVY)
 def pending_consent(context):
     names, broker, _ = lose_the_only_copy(context, is_offloaded=True)
     with broker.connect() as client:
@@ -445,7 +445,7 @@ def pending_consent(context):
     until("the trim", lambda: log_of(broker)["begin"] > 0, 90)
 
 
-@test("repair.consent-does-not-skip-offloaded-messages")
+@test("repair.consent-does-not-skip-offloaded-messages", speed=Speed.HEAVY)
 def consent_and_the_bucket(context):
     names, broker, _ = lose_the_only_copy(context, is_offloaded=True)
     gantry(names.address, *SKIP)
@@ -496,10 +496,11 @@ def single_gets_its_file(context, number):
 
 
 for _number in (0, 1, LAST_FILE):
-    test(f"repair.a-single-broker-waits-for-lost-file-{_number}")(functools.partial(single_gets_its_file, number=_number))
+    test(f"repair.a-single-broker-waits-for-lost-file-{_number}", speed=Speed.HEAVY)(
+        functools.partial(single_gets_its_file, number=_number))
 
 
-@test("repair.a-single-broker-starts-with-consent-after-a-crash")
+@test("repair.a-single-broker-starts-with-consent-after-a-crash", speed=Speed.HEAVY)
 def single_accepts(context):
     group, acked, _, consent = crash_alone(context, lambda path: overwrite(path, PAGE, GARBAGE))
     broker = group.members[0]
@@ -514,7 +515,7 @@ def single_accepts(context):
     assert read_queue(group.leader(), "T", 0)[0] == dict(acked.items())[0, 0]
 
 
-@test("repair.a-rebuild-waits-for-the-log-and-outlives-a-restart")
+@test("repair.a-rebuild-waits-for-the-log-and-outlives-a-restart", speed=Speed.HEAVY)
 def interrupted_rebuild(context):
     group = Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h")
     broker = tiered_leader(group)
@@ -542,18 +543,18 @@ def check_recovered(group, acked):
     until("the copies to go", lambda: not any((member.store / "commitlog/truncated").exists() for member in group.members))
 
 
-@test("repair.one-member-has-the-file-after-a-crash")
+@test("repair.one-member-has-the-file-after-a-crash", speed=Speed.HEAVY)
 def one_copy_after_a_crash(context):
     group, acked, _ = crash_and_lose_a_file(context, 2)
     check_recovered(group, acked)
 
 
-@test("repair.truncated-files-can-be-put-back-in-a-running-pod")
+@test("repair.truncated-files-can-be-put-back-in-a-running-pod", speed=Speed.HEAVY)
 def put_back_first(context):
     put_back(context, is_running=True)
 
 
-@test("repair.truncated-files-can-be-put-back")
+@test("repair.truncated-files-can-be-put-back", speed=Speed.HEAVY)
 def put_back(context, is_running=False):
     group, acked, good = crash_and_lose_a_file(context, 3)
     member = group.members[0]
@@ -567,7 +568,7 @@ def put_back(context, is_running=False):
     check_recovered(group, acked)
 
 
-@test("repair.deleting-truncated-files-accepts-their-loss")
+@test("repair.deleting-truncated-files-accepts-their-loss", speed=Speed.HEAVY)
 def accept_truncation(context):
     group, acked, _ = crash_and_lose_a_file(context, 3)
     for member in group.members:
@@ -575,7 +576,7 @@ def accept_truncation(context):
     assert read_queue(group.leader(), "T", 0)[0] == dict(acked.items())[0, 0]
 
 
-@test("repair.a-member-that-is-down-may-have-a-copy")
+@test("repair.a-member-that-is-down-may-have-a-copy", speed=Speed.HEAVY)
 def member_down(context):
     names = NameServer(context)
     group = Group(context, *tiered_settings(context), f"namesrvAddr={names.address}")
@@ -595,7 +596,7 @@ def member_down(context):
     accept_loss(names, leader, acked)
 
 
-@test("upgrade.a-repair-beside-the-earlier-release")
+@test("upgrade.a-repair-beside-the-earlier-release", speed=Speed.LONG)
 def mixed(context):
     group = Group(context, f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
     damaged, _, earlier = group.members

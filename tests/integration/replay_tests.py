@@ -7,7 +7,7 @@ from grpc_tests import start
 from harness.broker import pull, pull_ext, send_ext
 from harness.limited import assert_within_memory, little
 from harness.mock_s3 import MockS3
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.wait import until
 from rpc.client import Client
 from tier_tests import bodies, log_of, pop, status
@@ -60,7 +60,7 @@ def large_blocks(context):
     return Offloaded(context, 128, 25, 20_000, 8 << 20)
 
 
-@test("replay.pop-downloads-each-block-once")
+@test("replay.pop-downloads-each-block-once", speed=Speed.HEAVY)
 def by_pop(context):
     topic = large_blocks(context)
     with topic.broker.connect() as client:
@@ -69,7 +69,7 @@ def by_pop(context):
         topic.check(lambda: bodies(pop(client, "others", "T")))  # limited by bytes
 
 
-@test("replay.grpc-downloads-each-block-once")
+@test("replay.grpc-downloads-each-block-once", speed=Speed.HEAVY)
 def by_grpc(context):
     topic = large_blocks(context)
     with topic.broker.connect() as client:
@@ -81,7 +81,7 @@ def by_grpc(context):
     topic.check(lambda: [message.body for message in consumer.receive("T", "it_reader", invisible=600)])
 
 
-@test("replay.pulls-of-more-queues-than-cached-blocks")
+@test("replay.pulls-of-more-queues-than-cached-blocks", speed=Speed.HEAVY)
 def by_pull(context):
     topic = large_blocks(context)
     with topic.broker.connect() as client:
@@ -103,7 +103,7 @@ def by_pull(context):
         topic.check(receive, is_downloaded_once=False)  # that depends on the speed of this client
 
 
-@test("replay.small-blocks-share-requests")
+@test("replay.small-blocks-share-requests", speed=Speed.HEAVY)
 def small_blocks(context):
     topic = Offloaded(context, 1000, 2, 1000, 1 << 20)
     with topic.broker.connect() as client:
@@ -111,7 +111,7 @@ def small_blocks(context):
     assert len(topic.downloads) < 100
 
 
-@test("replay.reads-ahead-into-later-segments")
+@test("replay.reads-ahead-into-later-segments", speed=Speed.HEAVY)
 def ahead(context):
     topic = Offloaded(context, 1, 100, 100_000, 1 << 20)
     with topic.broker.connect() as client:
@@ -119,7 +119,7 @@ def ahead(context):
         until("blocks of other segments", lambda: pull(client, "T", 0, 4, count=1).code == 0 and len(topic.objects) > 4)
 
 
-@test("replay.parts-are-uploaded-together")
+@test("replay.parts-are-uploaded-together", speed=Speed.HEAVY)
 def uploads(context):
     arrived, together = [], threading.Event()
 

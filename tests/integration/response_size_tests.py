@@ -5,7 +5,7 @@ import json
 import time
 
 from grpc_tests import GROUP, TOPIC, broker_set, one_broker
-from harness.runner import test
+from harness.runner import Speed, test
 from light_queue_tests import DOOR, ENABLED
 from rpc.client import Client as GrpcClient
 from rpc.client import message, status
@@ -40,7 +40,7 @@ def popped(client, count, code=200050, **fields):
     return sorted(sizes)
 
 
-@test("frames.many-messages-with-raised-limits")
+@test("frames.many-messages-with-raised-limits", speed=Speed.LONG)
 def many(context):
     client = Client(one_broker(context, *RAISED))
     sizes = [MIB] * 18
@@ -66,7 +66,7 @@ def lite(context):
     assert popped(client, len(sizes), 200070, topic="Chats", clientId="c") == sorted(sizes.values())
 
 
-@test("frames.the-largest-message-through-a-follower")
+@test("frames.the-largest-message-through-a-follower", speed=Speed.LONG)
 def largest(context):
     """A pop reads several queues, and each yields at least one message."""
     group, leader, follower = broker_set(context, "mappedFileSizeCommitLog=128MiB", "maxMessageSize=64MiB")

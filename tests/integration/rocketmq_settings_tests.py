@@ -15,7 +15,7 @@ from doctor_tests import findings, started
 from driver import install
 from harness.broker import BINARIES, free_port, read_queue, send_ext
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import command, gantry
 from harness.wait import until
 from wire import remoting
@@ -42,12 +42,12 @@ def written_back(context, jars):
         assert "unknown key" not in done.stderr, done.stderr
 
 
-@test("configuration.written-back-by-4.9")
+@test("configuration.written-back-by-4.9", speed=Speed.HEAVY)
 def by_release_4(context):
     written_back(context, "apache-4.9")
 
 
-@test("configuration.written-back-by-5.5")
+@test("configuration.written-back-by-5.5", speed=Speed.HEAVY)
 def by_release_5(context):
     written_back(context, "apache")
 

@@ -8,7 +8,7 @@ from backup_tests import back_up, filled
 from finalize_tests import level_of, newest_level
 from harness.broker import BINARIES, StartError, check_acked
 from harness.rolling import RollingSet, earlier_binaries
-from harness.runner import Skip, test
+from harness.runner import Skip, Speed, test
 from harness.sites import Site
 from harness.tiered_sets import PLACE, recovery_point
 from harness.tiered_sets import Site as TieredSite
@@ -51,7 +51,7 @@ def log_files(member):
     return {path.name: path.read_bytes() for path in (member.store / "commitlog").iterdir()}
 
 
-@test("upgrade.every-member-back-again-and-finalized")
+@test("upgrade.every-member-back-again-and-finalized", speed=Speed.LONG)
 def back_again_and_finalized(context):
     rolling = RollingSet(context)
     group, names = rolling.group, rolling.namesrv.address
@@ -96,7 +96,7 @@ def back_again_and_finalized(context):
     rolling.check()
 
 
-@test("upgrade.a-single-broker-and-a-new-set-go-back")
+@test("upgrade.a-single-broker-and-a-new-set-go-back", speed=Speed.LONG)
 def single(context):
     earlier = earlier_binaries()
     old, added = context.broker(store="old"), context.broker(store="added")
@@ -114,7 +114,7 @@ def single(context):
             assert RollingSet.level_of(broker) == level
 
 
-@test("upgrade.the-bucket-and-the-backups-go-back")
+@test("upgrade.the-bucket-and-the-backups-go-back", speed=Speed.LONG)
 def bucket_and_backups(context):
     """The earlier release goes on with the objects that this build has written, and restores them."""
     site, place = TieredSite(context), context.work / "backup"
@@ -148,7 +148,7 @@ def bucket_and_backups(context):
         copy.stop()
 
 
-@test("upgrade.two-sites-go-back-after-a-switch")
+@test("upgrade.two-sites-go-back-after-a-switch", speed=Speed.LONG)
 def two_sites(context):
     earlier = earlier_binaries()
     east, west = (Site(context, name) for name in ("east", "west"))

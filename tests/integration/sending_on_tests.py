@@ -8,7 +8,7 @@ import time
 from dedup_tests import batch
 from grpc_tests import start
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.transactions import COMMIT, NO_CHECKS, Half, Producer
 from harness.wait import until
 from rpc.client import Client as GrpcClient
@@ -191,7 +191,7 @@ def sent_again(context):
         assert delivered_until(client, topic, due_ms) == [b"right"], topic
 
 
-@test("recall.keeps-its-place-when-retention-moves-it")
+@test("recall.keeps-its-place-when-retention-moves-it", speed=Speed.LONG)
 def moved(context):
     broker, client = started(context, "Plain", "Filler", settings=SMALL_FILES)
     timer = {"UNIQ_KEY": "A", "TIMER_DELIVER_MS": now_ms() + 20_000}

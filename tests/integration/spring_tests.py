@@ -7,7 +7,7 @@ from ecosystem.pipeline import FRAMEWORKS, WITHOUT_RETRIES, Names, Pipeline, tex
 from harness.broker import read_queue
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from wire import remoting
 
 NAMES = Names("orders", "invoices", "billing", "archive")
@@ -85,4 +85,4 @@ def crashes(framework, context):
 
 
 for name in FRAMEWORKS:
-    test(f"spring.{name}-loses-nothing-in-crashes")(functools.partial(crashes, name))
+    test(f"spring.{name}-loses-nothing-in-crashes", speed=Speed.HEAVY)(functools.partial(crashes, name))

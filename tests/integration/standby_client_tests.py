@@ -4,7 +4,7 @@
 import functools
 import time
 
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import two_sites
 from harness.steady_clients import grpc_client
 from harness.wait import until
@@ -58,4 +58,5 @@ def across_switches(language, context):
 
 
 for name in ("java5", "java4", "go-remoting", "java", "go"):
-    test(f"standby-clients.{name if name in REMOTING else f'grpc-{name}'}")(functools.partial(across_switches, name))
+    test(f"standby-clients.{name if name in REMOTING else f'grpc-{name}'}", speed=Speed.HEAVY)(
+        functools.partial(across_switches, name))

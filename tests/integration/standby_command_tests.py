@@ -8,7 +8,7 @@ import zlib
 from access_tests import ADMIN, FIRST_USER, MEMBERS
 from harness.broker import pull
 from harness.console import ConsoleBrowser, shared, up
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import Site, two_sites
 from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
@@ -41,7 +41,7 @@ def consumed(site, topic):
     return [json.loads(line) for line in at(site, "--json", "consume", topic).stdout.splitlines()]
 
 
-@test("standby-commands.switch-finishes-the-newest-change")
+@test("standby-commands.switch-finishes-the-newest-change", speed=Speed.LONG)
 def switch(context):
     east, west = two_sites(context, sets=("broker-a", "broker-b"))
     both = f"{east.names.address};{west.names.address}"
@@ -93,7 +93,7 @@ def switch(context):
     assert "broker-b loses everything" in at(west, "standby", "promote", status=2).stdout
 
 
-@test("standby-commands.with-users-and-external-addresses")
+@test("standby-commands.with-users-and-external-addresses", speed=Speed.LONG)
 def guarded(context):
     checks = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS)
     east, west = two_sites(context, *checks, linked=True, user=ADMIN)
@@ -121,7 +121,7 @@ def guarded(context):
     assert "lost" in at(east, "consume", "T", **admin).stdout
 
 
-@test("standby-commands.drill")
+@test("standby-commands.drill", speed=Speed.LONG)
 def drill(context):
     east, _ = two_sites(context)
     at(east, "topic", "create", "T")
@@ -134,7 +134,7 @@ def drill(context):
     assert len(consumed(third, "T")) == 1 and not consumed(east, "T")
 
 
-@test("standby-commands.a-switch-waits-for-a-restarting-member")
+@test("standby-commands.a-switch-waits-for-a-restarting-member", speed=Speed.LONG)
 def restarting_member(context):
     east, west = two_sites(context, members=3)
     absent = west.group.followers(west.front())[0]
@@ -148,7 +148,7 @@ def restarting_member(context):
     west.await_state("primary")
 
 
-@test("standby-commands.promote-and-rejoin-three-members")
+@test("standby-commands.promote-and-rejoin-three-members", speed=Speed.LONG)
 def three_members(context):
     east, west = two_sites(context, members=3)
     at(east, "topic", "create", "T")
@@ -216,7 +216,7 @@ def as_sent(record):
     return record["body"], record["flag"], record["sysFlag"], properties
 
 
-@test("standby-commands.surplus-has-each-message-once")
+@test("standby-commands.surplus-has-each-message-once", speed=Speed.LONG)
 def surplus(context):
     settings = ("messageDelayLevel=1s 5h", "recallMessageEnable=true", "enableLmq=true", "enableMultiDispatch=true")
     east, west = two_sites(context, NO_CHECKS, "mappedFileSizeCommitLog=4194304", *settings)
@@ -274,7 +274,7 @@ def surplus(context):
     assert not list(context.work.glob("bad*"))
 
 
-@test("standby-commands.produce-checks-a-file-before-it-sends")
+@test("standby-commands.produce-checks-a-file-before-it-sends", speed=Speed.LONG)
 def message_file(context):
     namesrv = up(context)[1]["namesrv"]
     gantry(namesrv, "topic", "create", "T")
@@ -302,7 +302,7 @@ def message_file(context):
     assert [json.loads(line)["offset"] for line in lines] == [0, 1, 2]
 
 
-@test("standby-commands.console-page")
+@test("standby-commands.console-page", speed=Speed.LONG)
 def console_page(context):
     browser = ConsoleBrowser(context, up(context)[1]["console"])
     browser.go("standby")

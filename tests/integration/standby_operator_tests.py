@@ -13,7 +13,7 @@ from copies.readiness_tests import configure
 from harness.broker import BINARIES, free_port
 from harness.kubernetes import ApiServer, Sidecar
 from harness.operator import ObjectServer, Operator
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import SECONDS, Site, two_sites
 from ownership_tests import SECURED
 from wire import remoting
@@ -78,7 +78,7 @@ def managed_sites(context, **options):
     return api, *(Managed(context, api, site) for site in two_sites(context, *SECURED, user=ADMIN, **options))
 
 
-@test("standby-operator.only-the-primary-reconciles-and-the-other-takes-over")
+@test("standby-operator.only-the-primary-reconciles-and-the-other-takes-over", speed=Speed.LONG)
 def takes_over(context):
     api, east, west = managed_sites(context)
     for plural, name in (("gantrytopics", "orders"), ("gantryusers", "shop"), ("gantryusers", "east-only")):
@@ -120,7 +120,7 @@ def takes_over(context):
     assert east.site.status()["state"] == "primary"
 
 
-@test("standby-operator.wrong-or-outdated-switchovers-change-nothing")
+@test("standby-operator.wrong-or-outdated-switchovers-change-nothing", speed=Speed.LONG)
 def refusals(context):
     api, east, west = managed_sites(context)
     west.change("Switch", "north", 1, "Failed", "north")
@@ -146,7 +146,7 @@ def refusals(context):
     assert east.site.status()["era"] == 3
 
 
-@test("standby-operator.a-drill-a-promotion-and-a-rejoin")
+@test("standby-operator.a-drill-a-promotion-and-a-rejoin", speed=Speed.LONG)
 def promotion(context):
     api, east, west = managed_sites(context, linked=True)
     trial = Site(context, "trial", user=ADMIN)
@@ -172,7 +172,7 @@ def promotion(context):
     assert "surplus" not in west.ask(21)["topicConfigTable"]
 
 
-@test("standby-operator.a-set-goes-only-after-the-primary-has-drained-it")
+@test("standby-operator.a-set-goes-only-after-the-primary-has-drained-it", speed=Speed.LONG)
 def draining(context):
     api = ObjectServer(context)
     api.start()
@@ -212,7 +212,7 @@ def draining(context):
     primary.wait("the record to go when the set is added again", lambda: "drained_broker-b" not in str(east.ask(201)))
 
 
-@test("standby-operator.sidecars-label-the-front-and-let-it-drain")
+@test("standby-operator.sidecars-label-the-front-and-let-it-drain", speed=Speed.LONG)
 def sidecars(context):
     api = ApiServer(context)
     api.start()

@@ -6,7 +6,7 @@ import shutil
 from access_tests import FIRST_USER, REFUSED, call
 from backup_tests import filled
 from harness.broker import StartError, check_acked
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import LINK, Site, two_sites
 
 
@@ -18,7 +18,7 @@ def start_error(broker):
     raise AssertionError("the broker has started")
 
 
-@test("standby.refuses-settings-that-do-not-match")
+@test("standby.refuses-settings-that-do-not-match", speed=Speed.LONG)
 def settings(context):
     east, west = Site(context, "east"), Site(context, "west")
     east.add_set(west, "primary", "authenticationEnabled=true", FIRST_USER).start()
@@ -42,7 +42,7 @@ def settings(context):
         assert cause in start_error(west.add_set(east, "standby", setting).members[0])
 
 
-@test("standby.refuses-two-standbys-two-primaries-and-other-data")
+@test("standby.refuses-two-standbys-two-primaries-and-other-data", speed=Speed.LONG)
 def roles(context):
     east, west = Site(context, "east"), Site(context, "west")
     for site, peer in ((east, west), (west, east)):
@@ -68,7 +68,7 @@ def roles(context):
     check_acked(west.front(), "T", acked)
 
 
-@test("standby.refuses-strangers-and-malformed-requests-on-the-link")
+@test("standby.refuses-strangers-and-malformed-requests-on-the-link", speed=Speed.LONG)
 def link(context):
     east, west = two_sites(context)
     address = east.front().address

@@ -8,7 +8,7 @@ import time
 from access_tests import ADMIN, FIRST_USER, MEMBERS
 from backup_tests import back_up, restored
 from harness.broker import Load, StartError, pull, read_queue
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import two_sites
 from harness.tiered_sets import HALF, end_transaction
 from harness.tiered_sets import send as send_one
@@ -52,7 +52,7 @@ def page_of(member, body):
     return log_file(member).read_bytes().index(body) // PAGE + 1
 
 
-@test("standby.sites-repair-corrupt-records-from-each-other")
+@test("standby.sites-repair-corrupt-records-from-each-other", speed=Speed.LONG)
 def repairs(context):
     east, west, acked = filled_sites(context)
     old, new = east.front(), west.front()
@@ -70,7 +70,7 @@ def repairs(context):
     check_consumer(restored(context, context.work / "backup", SMALL_FILES).leader(), "T", acked)
 
 
-@test("standby.a-secured-set-of-three-repairs-popped-and-half-messages-from-the-other-site")
+@test("standby.a-secured-set-of-three-repairs-popped-and-half-messages-from-the-other-site", speed=Speed.LONG)
 def whole_set(context):
     secured = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, secret_setting(context))
     east, west = two_sites(context, SMALL_FILES, *secured, members=3, user=ADMIN)
@@ -90,7 +90,7 @@ def whole_set(context):
     assert "source=the other site" in east.group.leader().log_text()
 
 
-@test("standby.an-upload-takes-a-corrupt-record-from-the-standby")
+@test("standby.an-upload-takes-a-corrupt-record-from-the-standby", speed=Speed.LONG)
 def upload(context):
     east, west = two_sites(context, *tiered_settings(context), linked=True)
     primary = east.front()
@@ -108,7 +108,7 @@ def accept_loss(site):
         until("the consent", lambda: client.call(SKIP_CORRUPT, {}).code == 0)
 
 
-@test("standby.only-the-primary-gives-up-a-corrupt-record")
+@test("standby.only-the-primary-gives-up-a-corrupt-record", speed=Speed.LONG)
 def losses(context):
     east, west, acked = filled_sites(context)
     primary, standby = east.front(), west.front()
@@ -123,7 +123,7 @@ def losses(context):
     assert next_offset(standby, 5) == 5
 
 
-@test("standby.corrupt-messages-and-timers-wait-for-an-absent-standby")
+@test("standby.corrupt-messages-and-timers-wait-for-an-absent-standby", speed=Speed.LONG)
 def absent_standby(context):
     east, west = two_sites(context, SMALL_FILES, "messageDelayLevel=30s", linked=True)
     primary = east.front()
@@ -145,7 +145,7 @@ def absent_standby(context):
         until(topic, lambda topic=topic: list(read_queue(primary, topic, 0).values()) == [topic.encode() * 2000])
 
 
-@test("standby.a-rejoin-repairs-the-kept-log-and-saves-the-intact-surplus")
+@test("standby.a-rejoin-repairs-the-kept-log-and-saves-the-intact-surplus", speed=Speed.LONG)
 def corrupt_rejoin(context):
     east, west, acked = filled_sites(context)
     old, new = east.front(), west.front()
@@ -193,7 +193,7 @@ def crash_with_corruption(context, victim):
     raise AssertionError("each crash came after a checkpoint")
 
 
-@test("standby.a-crashed-primary-does-not-start-without-a-corrupt-record")
+@test("standby.a-crashed-primary-does-not-start-without-a-corrupt-record", speed=Speed.LONG)
 def crashed_primary(context):
     east, west, primary, acked = crash_with_corruption(context, 0)
     with contextlib.suppress(StartError):
@@ -211,7 +211,7 @@ def crashed_primary(context):
     check_consumer(primary, "T", acked)
 
 
-@test("standby.a-crashed-standby-keeps-the-records-after-a-corrupt-one")
+@test("standby.a-crashed-standby-keeps-the-records-after-a-corrupt-one", speed=Speed.LONG)
 def crashed_standby(context):
     _, west, standby, acked = crash_with_corruption(context, 1)
     standby.start()
@@ -226,7 +226,7 @@ def crashed_standby(context):
     assert acked[max(acked)] in kept.read_bytes()
 
 
-@test("standby.a-corrupt-record-that-was-not-copied-prevents-a-switch")
+@test("standby.a-corrupt-record-that-was-not-copied-prevents-a-switch", speed=Speed.LONG)
 def not_copied(context):
     east, west = two_sites(context, SMALL_FILES, linked=True)
     primary = east.front()
@@ -247,7 +247,7 @@ def not_copied(context):
     check_consumer(west.front(), "T", acked)
 
 
-@test("standby-commands.an-expired-surplus-needs-consent-and-each-fork-has-its-file")
+@test("standby-commands.an-expired-surplus-needs-consent-and-each-fork-has-its-file", speed=Speed.LONG)
 def expired_surplus(context):
     east, west = two_sites(context, SMALL_FILES, "fileReservedTime=0", linked=True)
 

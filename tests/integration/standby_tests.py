@@ -10,7 +10,7 @@ from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
 from backup_tests import READER, back_up, filled, restored
 from harness.broker import StartError, check_acked, pull, pull_ext, read_queue, send_ext
 from harness.group import Recorder
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import READ_SURPLUS, two_sites, wipe
 from harness.tiered_sets import HALF, end_transaction, send
 from harness.wait import until
@@ -75,7 +75,7 @@ def everything(context):
     await_equal(east, west)
 
 
-@test("standby.survives-failovers-and-empty-disks-at-both-sites")
+@test("standby.survives-failovers-and-empty-disks-at-both-sites", speed=Speed.LONG)
 def failovers(context):
     east, west = two_sites(context, members=3, linked=True)
     before = east.link.carried
@@ -141,7 +141,7 @@ def promotion(context):
     assert list(read_queue(old, "T", 0).values())[shared:] == [b"new %d" % number for number in range(5)]
 
 
-@test("standby.a-member-that-missed-the-promotion-joins-later")
+@test("standby.a-member-that-missed-the-promotion-joins-later", speed=Speed.LONG)
 def missing_member(context):
     east, west = two_sites(context, members=3)
     acked = filled(east.group.leader(), 100)
@@ -171,7 +171,7 @@ def missing_member(context):
     west.await_state("fenced")
 
 
-@test("standby.restarts-from-a-snapshot-and-can-be-backed-up")
+@test("standby.restarts-from-a-snapshot-and-can-be-backed-up", speed=Speed.LONG)
 def snapshot(context):
     east, west = two_sites(context, "fileReservedTime=0")
     west.kill()
@@ -186,7 +186,7 @@ def snapshot(context):
     check_acked(restored(context, context.work / "backup").leader(), "T", acked)
 
 
-@test("standby.empty-sets-take-the-stored-roles")
+@test("standby.empty-sets-take-the-stored-roles", speed=Speed.LONG)
 def stored_roles(context):
     east, west = two_sites(context)
     acked = filled(east.front(), 100)
@@ -209,7 +209,7 @@ def stored_roles(context):
     west.wait("the copy", lambda: west.status().get("state") == "following")
 
 
-@test("standby.users-keep-their-rights-at-both-sites")
+@test("standby.users-keep-their-rights-at-both-sites", speed=Speed.LONG)
 def users(context):
     east, west = two_sites(context, "authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, user=ADMIN)
     old, new = east.front().address, west.front().address
@@ -231,7 +231,7 @@ def users(context):
     assert "weaker access control" in start_error(east.group.members[0])
 
 
-@test("standby.notices-a-primary-that-starts-from-an-older-copy-of-its-store")
+@test("standby.notices-a-primary-that-starts-from-an-older-copy-of-its-store", speed=Speed.LONG)
 def rolled_back(context):
     east, west = two_sites(context)
     primary, copy = east.front(), context.work / "copy"
@@ -261,7 +261,7 @@ def rolled_back(context):
     assert read_queue(west.front(), "T", 0) == {0: b"new 1"}
 
 
-@test("standby.serves-nothing-with-outdated-or-weaker-access-control")
+@test("standby.serves-nothing-with-outdated-or-weaker-access-control", speed=Speed.LONG)
 def closed(context):
     east, west = two_sites(context, "authenticationEnabled=true", "anonymousAllowed=true", FIRST_USER, user=ADMIN)
     primary, standby = east.front().address, west.front().address
@@ -281,7 +281,7 @@ def closed(context):
     assert call(standby, ADMIN, *reads[0]).code == 0
 
 
-@test("standby.a-crash-after-a-rejoin-brings-back-no-old-queue-ends")
+@test("standby.a-crash-after-a-rejoin-brings-back-no-old-queue-ends", speed=Speed.LONG)
 def crash_after_rejoin(context):
     east, west = two_sites(context)
     old = east.front()
@@ -310,7 +310,7 @@ def crash_after_rejoin(context):
     assert read_queue(old, "T", 0) == {0: b"shared", 1: b"new"}
 
 
-@test("standby.an-interrupted-installation-starts-again")
+@test("standby.an-interrupted-installation-starts-again", speed=Speed.LONG)
 def interrupted(context):
     east, west = two_sites(context, "fileReservedTime=0")
     standby = west.front()

@@ -6,7 +6,7 @@ import time
 from backup_tests import filled
 from harness import tiered_sets
 from harness.broker import check_acked
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import Site, two_sites
 from harness.tiered_sets import PLACE, purge, recovery_point, uploads
 from harness.wait import until
@@ -28,7 +28,7 @@ def with_bucket(context):
     return bucket, east, west, acked
 
 
-@test("standby.neither-site-deletes-segments-that-the-other-needs")
+@test("standby.neither-site-deletes-segments-that-the-other-needs", speed=Speed.LONG)
 def deletions(context):
     bucket, east, west, acked = with_bucket(context)
     first_owner = bucket.owner()
@@ -56,7 +56,7 @@ def deletions(context):
     until("the deletion", lambda: not needed & bucket.objects("/segments/").keys(), 90)
 
 
-@test("standby.a-drill-leaves-no-trace")
+@test("standby.a-drill-leaves-no-trace", speed=Speed.LONG)
 def drill(context):
     bucket, east, west, acked = with_bucket(context)
     assert "further standby" in west.ask("drill").remark

@@ -4,7 +4,7 @@
 from apache_store_tests import ApacheHere
 from harness.broker import read_queue, send_ext
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from wire import remoting
 from wire.static_topic_tests import NOT_LEADER_FOR_QUEUE, item, put_mapping
 
@@ -38,7 +38,7 @@ def survives(context):
     assert read_queue(group.leader(), "words", 3) == {0: b"0", 1: b"1", 2: b"2"}
 
 
-@test("apache-store.a-static-topic-there-and-back")
+@test("apache-store.a-static-topic-there-and-back", speed=Speed.HEAVY)
 def there_and_back(context):
     apache, back = ApacheHere(context.work), ApacheHere(context.work)
     context.processes += [apache, back]

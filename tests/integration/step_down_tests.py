@@ -2,7 +2,7 @@
 """A leader that gives up its role unasked logs why."""
 from harness.broker import send_ext
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.shim import shimmed
 from harness.wait import until
 
@@ -12,7 +12,7 @@ def await_reason(member, words):
     return until(words, lambda: [line for line in member.log_text().splitlines() if words in line and " warn" in line])[0]
 
 
-@test("step-down.without-a-quorum")
+@test("step-down.without-a-quorum", speed=Speed.LONG)
 def no_quorum(context):
     group = Group(context)
     group.start()
@@ -24,7 +24,7 @@ def no_quorum(context):
     assert all(uuid in reason for uuid in followers), reason
 
 
-@test("step-down.for-a-newer-term")
+@test("step-down.for-a-newer-term", speed=Speed.LONG)
 def newer_term(context):
     group = Group(context)
     group.start()
@@ -35,7 +35,7 @@ def newer_term(context):
     assert "stepping down, because member" in await_reason(leader, "has a newer term")
 
 
-@test("step-down.with-a-hanging-disk")
+@test("step-down.with-a-hanging-disk", speed=Speed.LONG)
 def hanging_disk(context):
     trigger = context.work / "hang"
     group = Group(context, "flushDiskType=SYNC_FLUSH")

@@ -8,7 +8,7 @@ import time
 from doctor_tests import findings
 from harness.broker import check_acked, read_queue
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tiered_sets import HALF, PLACE, Site, end_transaction, purge, recovery_point, send, uploads
 from harness.tool import gantry
 from harness.wait import until
@@ -72,7 +72,7 @@ def newest_lineage(site):
     return next(key for key in reversed(site.s3.puts) if "/points/" in key).split("/")[2]
 
 
-@test("recovery-points.stay-small-and-replace-lost-objects")
+@test("recovery-points.stay-small-and-replace-lost-objects", speed=Speed.LONG)
 def small(context):
     site, names = Site(context), NameServer(context)
     broker = site.started("tierDeleteAfter=0", f"namesrvAddr={names.address}")
@@ -91,7 +91,7 @@ def small(context):
     assert len(read_queue(site.restored().leader(), "T", 0)) == 16
 
 
-@test("recovery-points.a-stalled-one-holds-few-files-and-is-reported")
+@test("recovery-points.a-stalled-one-holds-few-files-and-is-reported", speed=Speed.LONG)
 def stalled(context):
     site, names = Site(context), NameServer(context)
     site.s3.fault = lambda request: request.command == "PUT" and "/recovery/" in request.key and request.refuse(503, "SlowDown")
@@ -107,7 +107,7 @@ def stalled(context):
     assert not status(broker)["recoveryOverdue"] and site.size("/recovery/") < 6 * FILE_BYTES
 
 
-@test("takeover.waits-for-every-other-set-and-then-erases")
+@test("takeover.waits-for-every-other-set-and-then-erases", speed=Speed.LONG)
 def takeover(context):
     site = Site(context)
     original = site.started()
@@ -130,7 +130,7 @@ def takeover(context):
     assert not segments.keys() <= site.objects("/segments/").keys()
 
 
-@test("takeover.earlier-points-stay-and-a-returning-owner-keeps-its-objects")
+@test("takeover.earlier-points-stay-and-a-returning-owner-keeps-its-objects", speed=Speed.LONG)
 def returning(context):
     site = Site(context)
     original = site.started()
@@ -162,7 +162,7 @@ def returning(context):
     offload(original)
 
 
-@test("takeover.a-copied-store-deletes-nothing")
+@test("takeover.a-copied-store-deletes-nothing", speed=Speed.LONG)
 def copied_store(context):
     site = Site(context)
     original = site.started()

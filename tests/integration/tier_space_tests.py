@@ -8,13 +8,13 @@ from doctor_tests import findings
 from harness.broker import check_acked, pull, read_queue, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send, uploads
 from harness.wait import until
 from tier_tests import FILE_BYTES, bodies, fill_files, loaded, log_of, offload, status
 
 
-@test("tier-space.an-outage-that-fills-the-disk-discards-nothing")
+@test("tier-space.an-outage-that-fills-the-disk-discards-nothing", speed=Speed.LONG)
 def full_disk(context):
     site, disk = Site(context), SmallDisk(context.work, 96)
     try:
@@ -44,7 +44,7 @@ def full_disk(context):
         disk.close()
 
 
-@test("tier-space.a-full-bucket-recovers-and-stays-restorable")
+@test("tier-space.a-full-bucket-recovers-and-stays-restorable", speed=Speed.LONG)
 def full_bucket(context):
     site, orders = Site(context), []
     broker = site.started("tierDeleteAfter=2")

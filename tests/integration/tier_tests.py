@@ -16,7 +16,7 @@ from harness.group import Group, Recorder
 from harness.limited import little, peak_bytes
 from harness.mock_s3 import MockS3
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until
@@ -206,7 +206,7 @@ def unknown_objects(names, variables=None):
     return report["orphans"]
 
 
-@test("tier.a-new-leader-abandons-uploads-and-a-wiped-member-copies-little")
+@test("tier.a-new-leader-abandons-uploads-and-a-wiped-member-copies-little", speed=Speed.HEAVY)
 def failover(context):
     s3, names = MockS3(context), NameServer(context)
     settings = ("tierDeleteAfter=3", f"namesrvAddr={names.address}")
@@ -340,7 +340,7 @@ def damage(context):
     assert check_acked(broker, "T", acked, missing_allowed=FILE_BYTES // 1000)
 
 
-@test("tier.a-set-is-restored-from-seaweedfs")
+@test("tier.a-set-is-restored-from-seaweedfs", speed=Speed.LONG)
 def restore(context):
     variables, place, names = bucket(context), "s3://backups/tier", NameServer(context)
     eager = ("tierDeleteAfter=0", "tierEraseWithin=0")
@@ -394,7 +394,7 @@ def restore(context):
     assert unknown_objects(names, variables) == []
 
 
-@test("tier.requests-do-not-grow-with-the-queues")
+@test("tier.requests-do-not-grow-with-the-queues", speed=Speed.HEAVY)
 def cost(context):
     puts = {}
     for queues in (1, 1000):
@@ -415,7 +415,7 @@ def cost(context):
     assert puts[1] == puts[1000] == 1 + 2 * 3, puts
 
 
-@test("tier.a-small-broker-serves-twenty-times-its-volume")
+@test("tier.a-small-broker-serves-twenty-times-its-volume", speed=Speed.HEAVY)
 def small_broker(context):
     volume_mb, size, memory = 128, 100_000, 1 << 30
     count = 20 * (volume_mb << 20) // size + 1

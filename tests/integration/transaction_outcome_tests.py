@@ -7,7 +7,7 @@ import time
 from harness.broker import read_queue, send_ext
 from harness.diagnosis import Clinic
 from harness.group import Group
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import Session, login, rules
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, UNKNOWN, Producer
 from harness.wait import until
@@ -175,7 +175,7 @@ def reused(context):
     assert published(broker, "orders") == [b"again"]
 
 
-@test("transaction.a-former-leader-forwards-a-late-commit")
+@test("transaction.a-former-leader-forwards-a-late-commit", speed=Speed.LONG)
 def former_leader(context):
     group = Group(context, NO_CHECKS)
     group.start()

@@ -3,7 +3,7 @@
 
 from harness.broker import check_acked
 from harness.rolling import RollingSet
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tiered_sets import PLACE, Site, recovery_point, uploads
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
@@ -26,7 +26,7 @@ def offload_step(rolling, step, level=None):
             check_acked(member, topic, acked)
 
 
-@test("upgrade.with-tiered-storage")
+@test("upgrade.with-tiered-storage", speed=Speed.LONG)
 def with_tiered_storage(context):
     """Each release reads the other's segments, also after a rollback. A restore from the bucket has every message."""
     site = Site(context)

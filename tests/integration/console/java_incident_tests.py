@@ -4,7 +4,7 @@ import json
 
 from harness.console import ConsoleBrowser, up
 from harness.incident_client import IncidentClient
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 
@@ -42,7 +42,7 @@ class Stage:
         self.browser.click(subject, title)
 
 
-@test("console.java-members-with-different-subscriptions")
+@test("console.java-members-with-different-subscriptions", speed=Speed.HEAVY)
 def subscriptions(context):
     def owners():
         queues = stage.gantry("group", "describe", "shipping")["queues"]
@@ -85,7 +85,7 @@ def subscriptions(context):
     browser.assert_no_errors()
 
 
-@test("console.java-group-that-fails-every-message")
+@test("console.java-group-that-fails-every-message", speed=Speed.HEAVY)
 def failing(context):
     stage = Stage(context, "orders", 2, "messageDelayLevel=" + " ".join(18 * ["1h"]))
     java, browser = stage.java, stage.browser
@@ -111,7 +111,7 @@ def failing(context):
     browser.assert_no_errors()
 
 
-@test("console.java-transactions-that-stay-open")
+@test("console.java-transactions-that-stay-open", speed=Speed.HEAVY)
 def open_transactions(context):
     stage = Stage(context, "payments", 1, "transactionCheckInterval=1000",
                   "transactionTimeOut=1000", "transactionCheckMax=100000")
@@ -128,7 +128,7 @@ def open_transactions(context):
     browser.assert_no_errors()
 
 
-@test("console.java-transactions-that-are-discarded")
+@test("console.java-transactions-that-are-discarded", speed=Speed.HEAVY)
 def discarded_transactions(context):
     stage = Stage(context, "payments", 1, "transactionCheckInterval=1000",
                   "transactionTimeOut=1000", "transactionCheckMax=2")
@@ -148,7 +148,7 @@ def discarded_transactions(context):
     browser.assert_no_errors()
 
 
-@test("console.java-quota-that-throttles-reads")
+@test("console.java-quota-that-throttles-reads", speed=Speed.HEAVY)
 def throttled_reads(context):
     stage = Stage(context, "events", 1)
     stage.gantry("group", "create", "archive")
@@ -164,7 +164,7 @@ def throttled_reads(context):
     browser.assert_no_errors()
 
 
-@test("console.java-quota-that-throttles-sends")
+@test("console.java-quota-that-throttles-sends", speed=Speed.HEAVY)
 def throttled_sends(context):
     stage = Stage(context, "events", 1)
     stage.gantry("quota", "set", "--topic", "events", "--send-rate", 2)
@@ -176,7 +176,7 @@ def throttled_sends(context):
     stage.browser.assert_no_errors()
 
 
-@test("console.java-ordered-consumer-is-not-called-concurrent")
+@test("console.java-ordered-consumer-is-not-called-concurrent", speed=Speed.HEAVY)
 def ordered(context):
     stage = Stage(context, "ledger", 1)
     stage.java.run("send ledger entry first")

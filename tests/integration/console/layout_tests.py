@@ -4,7 +4,7 @@ from harness.broker import pull_ext, send_ext
 from harness.console import ConsoleBrowser, shared, up
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from wire import remoting
@@ -25,7 +25,7 @@ def visible(browser, selector):
         .filter(node => node.checkVisibility()).map(node => node.textContent)""", selector)
 
 
-@test("console.browser-menu-has-sections")
+@test("console.browser-menu-has-sections", speed=Speed.LONG)
 def menu(context):
     browser = ConsoleBrowser(context, up(context)[1]["console"])
     for section, pages in MENU.items():
@@ -48,7 +48,7 @@ def menu(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-merges-findings-of-one-kind")
+@test("console.browser-merges-findings-of-one-kind", speed=Speed.LONG)
 def merged(context):
     _, where = up(context)
     gantry(where["namesrv"], "topic", "create", "orders", "--queues", 1)
@@ -81,7 +81,7 @@ def merged(context):
     browser.assert_no_errors()
 
 
-@test("console.browser-counts-the-members-of-a-degraded-set")
+@test("console.browser-counts-the-members-of-a-degraded-set", speed=Speed.LONG)
 def degraded(context):
     names = NameServer(context)
     group = Group(context, f"namesrvAddr={names.address}")

@@ -8,7 +8,7 @@ from backup_tests import NOBODY, back_up, filled, restored
 from harness import tiered_sets
 from harness.broker import check_acked
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import two_sites
 from harness.tiered_sets import PLACE, recovery_point, trim_beyond, uploads
 from harness.tool import gantry
@@ -122,7 +122,7 @@ def older_copy(context):
     assert names_in(series) == ["lost", "current"]
 
 
-@test("lineage.backups-go-on-after-a-switch-and-stop-short-of-a-promotions-loss")
+@test("lineage.backups-go-on-after-a-switch-and-stop-short-of-a-promotions-loss", speed=Speed.LONG)
 def sites(context):
     east, west = two_sites(context, *EXPIRING)
     series, incremental = context.work / "series", context.work / "incremental"
@@ -147,7 +147,7 @@ def sites(context):
     restore_named(series, "latest", context.work / "latest")
 
 
-@test("lineage.a-backup-that-copies-less-replaces-no-whole-one")
+@test("lineage.a-backup-that-copies-less-replaces-no-whole-one", speed=Speed.LONG)
 def local_only(context):
     site, place = tiered_sets.Site(context), context.work / "backups"
     broker = site.started()
@@ -160,7 +160,7 @@ def local_only(context):
     site.tool("backup", place, "--verify", "--name", "whole")
 
 
-@test("lineage.a-backup-that-refers-to-segments-replaces-none-with-their-messages")
+@test("lineage.a-backup-that-refers-to-segments-replaces-none-with-their-messages", speed=Speed.LONG)
 def offloaded_since(context):
     series, whole, local = (context.work / name for name in ("series", "whole", "local"))
     broker = tiered_sets.Site(context).started()
@@ -174,7 +174,7 @@ def offloaded_since(context):
     back_up(broker, local, "--local-only")
 
 
-@test("lineage.a-backup-that-shares-a-corrupt-segment-replaces-no-intact-one")
+@test("lineage.a-backup-that-shares-a-corrupt-segment-replaces-no-intact-one", speed=Speed.LONG)
 def corrupt_pool(context):
     broker, place = tiered_sets.Site(context).started(), context.work / "backups"
     filled(broker, 10)
@@ -191,7 +191,7 @@ def corrupt_pool(context):
     assert names_in(place) == ["repaired"]
 
 
-@test("lineage.the-newest-backup-is-not-a-later-copy-of-an-older-state")
+@test("lineage.the-newest-backup-is-not-a-later-copy-of-an-older-state", speed=Speed.LONG)
 def lagging_copy(context):
     east, west = two_sites(context)
     place = context.work / "backups"
@@ -208,7 +208,7 @@ def lagging_copy(context):
     check_acked(broker, "T", acked)
 
 
-@test("lineage.the-newest-recovery-point-is-not-the-longest")
+@test("lineage.the-newest-recovery-point-is-not-the-longest", speed=Speed.LONG)
 def points(context):
     site = tiered_sets.Site(context)
     broker = site.started("tierDeleteAfter=1")
@@ -254,11 +254,11 @@ def behind_the_bucket(context, is_tiered_at_first):
     check_acked(bucket.restored(source=(PLACE, "--tier", "--lineage", owner)).leader(), "T", acked)
 
 
-@test("standby.a-promotion-names-and-keeps-a-later-recovery-point")
+@test("standby.a-promotion-names-and-keeps-a-later-recovery-point", speed=Speed.LONG)
 def later_point(context):
     behind_the_bucket(context, True)
 
 
-@test("standby.takes-the-prefix-over-without-having-seen-tiering-begin")
+@test("standby.takes-the-prefix-over-without-having-seen-tiering-begin", speed=Speed.LONG)
 def before_tiering(context):
     behind_the_bucket(context, False)

@@ -6,11 +6,11 @@ from acknowledged import Acknowledged
 from backup_tests import back_up, filled
 from harness.broker import BINARIES, check_acked
 from harness.rolling import earlier_binaries
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import Site
 
 
-@test("upgrade.two-sites-and-their-backup")
+@test("upgrade.two-sites-and-their-backup", speed=Speed.LONG)
 def two_sites(context):
     earlier, place = earlier_binaries(), context.work / "backup"
     east, west = (Site(context, name) for name in ("east", "west"))

@@ -13,7 +13,7 @@ from harness import tiered_sets
 from harness.broker import check_acked, pull, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import Site, two_sites
 from harness.tiered_sets import PLACE, send, trim_beyond, uploads
 from harness.tool import gantry
@@ -45,7 +45,7 @@ def configure(broker, text):
         assert client.call(25, {}, text.encode()).code == 0
 
 
-@test("standby.names-each-difference-and-refuses-the-switch")
+@test("standby.names-each-difference-and-refuses-the-switch", speed=Speed.LONG)
 def differences(context):
     east, west = differing(context, ("fileReservedTime=100", "enableLmq=true"), ("enableLmq=true",))
     for site in east, west:
@@ -60,7 +60,7 @@ def differences(context):
     await_differences(west, "fileReservedTime")
 
 
-@test("standby.a-promoted-site-keeps-what-its-primary-would-have-kept")
+@test("standby.a-promoted-site-keeps-what-its-primary-would-have-kept", speed=Speed.LONG)
 def inherited(context):
     with contextlib.closing(SmallDisk(context.work, 1024)) as disk:
         promote_with_a_small_disk(context, disk)
@@ -91,7 +91,7 @@ def promote_with_a_small_disk(context, disk):
     until("the trim", lambda: log_of(leader)["begin"] > 0, 60)
 
 
-@test("standby.says-that-it-cannot-read-the-bucket")
+@test("standby.says-that-it-cannot-read-the-bucket", speed=Speed.LONG)
 def unreadable_bucket(context):
     bucket = tiered_sets.Site(context)
     east, west = differing(context, (*SETTINGS, f"tierPlace={PLACE}"), (*SETTINGS, f"tierPlace={PLACE}s"), inside=bucket.inside)
@@ -114,7 +114,7 @@ def unreadable_bucket(context):
     check_acked(west.front(), "T", acked)
 
 
-@test("standby.is-fenced-by-an-older-copy-after-both-have-trimmed")
+@test("standby.is-fenced-by-an-older-copy-after-both-have-trimmed", speed=Speed.LONG)
 def older_copy(context):
     east, west = two_sites(context, *SMALL_FILES, "fileReservedTime=0")
     primary, standby = east.front(), west.front()
@@ -141,7 +141,7 @@ def older_copy(context):
     assert b"only at the standby" in surplus_of(west)
 
 
-@test("standby.a-drill-site-never-becomes-the-primary")
+@test("standby.a-drill-site-never-becomes-the-primary", speed=Speed.LONG)
 def drill(context):
     east, west = differing(context, (), (), role="drill")
     assert "installed for a drill" in east.ask("switch", to="west").remark
@@ -156,7 +156,7 @@ def drill(context):
     east.await_state("primary")
 
 
-@test("standby.a-surplus-has-the-retries-of-messages-that-the-primary-has")
+@test("standby.a-surplus-has-the-retries-of-messages-that-the-primary-has", speed=Speed.LONG)
 def retries(context):
     east, west = two_sites(context, "messageDelayLevel=1s")
     old, new = east.front(), west.front()
@@ -206,7 +206,7 @@ def takes_grpc(broker):
         return probe.connect_ex(("127.0.0.1", int(broker.grpc.split(":")[1]))) == 0
 
 
-@test("standby.turns-clients-away-while-it-cannot-serve")
+@test("standby.turns-clients-away-while-it-cannot-serve", speed=Speed.LONG)
 def turned_away(context):
     east, west = two_sites(context, linked=True)
     old, new = east.front(), west.front()
@@ -235,7 +235,7 @@ def turned_away(context):
             assert route_code(client) == code
 
 
-@test("standby.gives-no-route-that-lacks-a-set")
+@test("standby.gives-no-route-that-lacks-a-set", speed=Speed.LONG)
 def partial_routes(context):
     east, west = two_sites(context, sets=("broker-a", "broker-b"))
     for group in east.sets.values():
@@ -249,7 +249,7 @@ def partial_routes(context):
     until("the standby's route", lambda: route_at(west) == 0)
 
 
-@test("standby.a-site-gives-way-to-one-with-a-further-primary")
+@test("standby.a-site-gives-way-to-one-with-a-further-primary", speed=Speed.LONG)
 def one_set_promoted(context):
     east, west = two_sites(context, sets=("broker-a", "broker-b"))
     for group in east.sets.values():
@@ -263,7 +263,7 @@ def one_set_promoted(context):
     assert "broker-b is left out" in gantry(east.names.address, "backup", context.work / "backup").stderr
 
 
-@test("standby.a-drill-site-is-no-standby")
+@test("standby.a-drill-site-is-no-standby", speed=Speed.LONG)
 def drill_as_the_peer(context):
     east, west = differing(context, (), (), role="drill")
     await_differences(east, "siteRole")

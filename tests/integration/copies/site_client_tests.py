@@ -9,7 +9,7 @@ import time
 
 from harness.link import Link
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.sites import two_sites
 from harness.steady_clients import grpc_client
 from harness.traffic import start_traffic
@@ -190,10 +190,12 @@ def killed_in_a_switch(role, context):
 
 
 for name, language in CLIENTS.items():
-    test(f"standby-clients.{name}-leaves-a-site-without-brokers")(functools.partial(brokers_lost, language))
-    test(f"standby-clients.{name}-leaves-a-fenced-site")(functools.partial(fenced, language))
-    test(f"standby-clients.{name}-leaves-a-standby-without-a-link")(functools.partial(link_down, language))
+    test(f"standby-clients.{name}-leaves-a-site-without-brokers", speed=Speed.HEAVY)(functools.partial(brokers_lost, language))
+    test(f"standby-clients.{name}-leaves-a-fenced-site", speed=Speed.HEAVY)(functools.partial(fenced, language))
+    test(f"standby-clients.{name}-leaves-a-standby-without-a-link", speed=Speed.HEAVY)(functools.partial(link_down, language))
     if language in REMOTING:
-        test(f"standby-clients.{name}-starts-beside-a-lost-site")(functools.partial(start_beside_a_lost_site, language))
+        test(f"standby-clients.{name}-starts-beside-a-lost-site", speed=Speed.HEAVY)(
+            functools.partial(start_beside_a_lost_site, language))
 for role in ("primary", "standby"):
-    test(f"standby-clients.the-{role}-loses-its-leader-at-each-step-of-a-switch")(functools.partial(killed_in_a_switch, role))
+    test(f"standby-clients.the-{role}-loses-its-leader-at-each-step-of-a-switch", speed=Speed.HEAVY)(
+        functools.partial(killed_in_a_switch, role))

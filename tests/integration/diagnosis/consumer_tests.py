@@ -7,7 +7,7 @@ import time
 
 from harness.broker import BINARIES, create_topic, send_ext
 from harness.diagnosis import SEND, Clinic, Consumer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.steady_clients import grpc_client
 from harness.tenants import Session, login, rules
 from harness.tool import gantry
@@ -267,7 +267,7 @@ def among_many(context):
     assert {("failing-consumer", "group last"), ("many-groups", "cluster")} <= set(clinic.findings())
 
 
-@test("diagnosis.an-ordered-consumer-that-suspends")
+@test("diagnosis.an-ordered-consumer-that-suspends", speed=Speed.LONG)
 def suspends(context):
     clinic = Clinic(context)
     clinic.topic("orders")
@@ -314,7 +314,7 @@ def team(context):
     assert "billing-typo" not in clinic.run("group", "list").stdout
 
 
-@test("diagnosis-scale.a-stuck-queue-among-50000")
+@test("diagnosis-scale.a-stuck-queue-among-50000", speed=Speed.HEAVY)
 def scale(context):
     clinic = Clinic(context)
     topics = [f"t{n}" for n in range(10)]
@@ -356,11 +356,11 @@ def official_client(language, context):
     clinic.await_finding("failing-consumer", "group billing")
 
 
-@test("diagnosis-clients.a-failing-remoting-consumer")
+@test("diagnosis-clients.a-failing-remoting-consumer", speed=Speed.HEAVY)
 def remoting_client(context):
     official_client("java5", context)
 
 
-@test("diagnosis-clients.a-failing-grpc-consumer")
+@test("diagnosis-clients.a-failing-grpc-consumer", speed=Speed.HEAVY)
 def grpc_consumer(context):
     official_client("java", context)

@@ -10,17 +10,19 @@ from pathlib import Path
 
 from harness import broker, parallel, tiers
 
-TESTS = {}
+Speed = tiers.Speed
+TESTS, SPEEDS = {}, {}
 
 
 class Skip(Exception):
     """The machine cannot run this test; the text says why."""
 
 
-def test(name):
+def test(name, speed=None):
     def register(function):
         assert name not in TESTS, f"two tests are named {name}"
         TESTS[name] = function
+        SPEEDS[name] = speed or tiers.default_speed(name, function.__module__)
         return function
     return register
 
@@ -101,12 +103,13 @@ def main(arguments):
     if options.build_only:
         tiers.prepare_quick()
         return 0
-    names = [name for name in TESTS if re.search(options.only, name) and options.tier in (None, tiers.tier(name))]
+    names = [name for name in TESTS if re.search(options.only, name) and options.tier in (None, SPEEDS[name].tier)]
     if options.list:
         print(*names, sep="\n")
         return 0
     counts = {"PASS": 0, "FAIL": 0, "SKIP": 0}
-    results = parallel.results(names, lambda name: run_one(TESTS[name], options), options.jobs, tiers.weight)
+    results = parallel.results(names, lambda name: run_one(TESTS[name], options), options.jobs,
+                               lambda name: SPEEDS[name].weight)
     for done, result in enumerate(results, 1):
         counts[result.status] += 1
         print(result.output, end="")

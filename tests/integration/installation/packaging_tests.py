@@ -6,12 +6,12 @@ import re
 import shlex
 
 from harness.broker import BINARIES
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.terminal import Terminal
 from page import ROOT, example
 
 
-@test("packaging.a-standard-release-build-checks-invariants")
+@test("packaging.a-standard-release-build-checks-invariants", speed=Speed.HEAVY)
 def standard_build(context):
     terminal = Terminal(context)
     configure, _, install = example("docs/operations/packages.md", "cmake", {"-S .": f"-S {ROOT}"}).splitlines()
@@ -27,7 +27,7 @@ def standard_build(context):
     assert "gantry-broker" in programs and all(name.startswith("gantry") for name in programs), programs
 
 
-@test("packaging.debug-files-have-the-symbols")
+@test("packaging.debug-files-have-the-symbols", speed=Speed.HEAVY)
 def debug_files(context):
     terminal = Terminal(context)
     terminal.run(f"{ROOT}/tools/image/debug-files {BINARIES.parent} gantry-namesrv | tar xJ")

@@ -6,7 +6,7 @@ import re
 
 import request_codes
 from harness.broker import create_topic, free_port
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import Session
 from harness.terminal import Terminal
 from harness.tool import gantry
@@ -21,7 +21,7 @@ def refusal(old, *words):
     return old.tool("migrate", *words, "--settle=1s", status=1).stderr
 
 
-@test("migrate.names-the-groups-that-have-not-arrived")
+@test("migrate.names-the-groups-that-have-not-arrived", speed=Speed.HEAVY)
 def arrivals(context):
     old = OldCluster(context, "apache")
     with old.connect() as client:
@@ -63,7 +63,7 @@ def arrivals(context):
     old.tool("migrate", "finish", "--settle=1s", "--ignore=group:orders", "--ignore=stopped")
 
 
-@test("migrate.checks-ordered-topics-before-it-pauses-them")
+@test("migrate.checks-ordered-topics-before-it-pauses-them", speed=Speed.HEAVY)
 def ordered(context):
     old = OldCluster(context, "apache")
     with old.connect() as client:
@@ -89,7 +89,7 @@ def ordered(context):
     until("the ordered topic", lambda: sorted(permissions(old, "accounts").values()) == [0, 0, 6])
 
 
-@test("migrate.an-offline-group-may-consume-in-order")
+@test("migrate.an-offline-group-may-consume-in-order", speed=Speed.HEAVY)
 def offline_group(context):
     old = OldCluster(context, "apache")
     with old.connect() as client:
@@ -107,7 +107,7 @@ def offline_group(context):
     assert f"the keys of topic audit move to other queues, and {evidence}" in warned, warned
 
 
-@test("migrate.the-manuals-transcript")
+@test("migrate.the-manuals-transcript", speed=Speed.HEAVY)
 def transcript(context):
     old = OldCluster(context, "apache")
     old.tool("topic", "create", "payments", "--queues=1", "--type=FIFO")
@@ -136,7 +136,7 @@ def transcript(context):
         assert done.returncode == ("GTY-" in shown) and not missing_lines(shown.replace(" 1m ", " 1s "), done.stdout), done
 
 
-@test("migrate.compares-settings-as-rocketmq-reads-them")
+@test("migrate.compares-settings-as-rocketmq-reads-them", speed=Speed.HEAVY)
 def settings(context):
     user = 'initAuthenticationUser={"username":"admin","password":"admin-password"}'
     store = "authenticationMetadataProvider=org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider"
@@ -148,7 +148,7 @@ def settings(context):
     assert "authenticationEnabled=true, fileReservedTime=168, maxMessageSize=8388608" in said, said
 
 
-@test("migrate.from-4.9.0")
+@test("migrate.from-4.9.0", speed=Speed.HEAVY)
 def silent_release(context):
     """Its broker and its NameServer never answer a request that they do not know."""
     old = OldCluster(context, "apache-4.9.0")
@@ -172,7 +172,7 @@ def silent_release(context):
     assert permissions(old, "orders")["old-a"] == 6
 
 
-@test("migrate.names-the-clients-of-a-brokers-own-proxy")
+@test("migrate.names-the-clients-of-a-brokers-own-proxy", speed=Speed.HEAVY)
 def local_proxy(context):
     port = free_port()
     old = OldCluster(context, "apache", proxy_port=port)

@@ -5,7 +5,7 @@ import request_codes
 from driver.target import SECURED
 from harness.group import Group
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until
@@ -31,7 +31,7 @@ def advertised_address(context):
     check_advertised_address(names.address, broker.address)
 
 
-@test("migrate.the-advertised-address-of-rocketmq")
+@test("migrate.the-advertised-address-of-rocketmq", speed=Speed.HEAVY)
 def advertised_by_rocketmq(context):
     old = OldCluster(context, "apache")
     check_advertised_address(old.namesrv, old.addresses["old-a"])
@@ -72,7 +72,7 @@ def renamed_at_once(context):
     check_renaming(names.address, broker)
 
 
-@test("migrate.a-renamed-broker-at-a-nameserver-of-rocketmq")
+@test("migrate.a-renamed-broker-at-a-nameserver-of-rocketmq", speed=Speed.HEAVY)
 def renamed_at_rocketmq(context):
     old = OldCluster(context, "apache", brokers=())
     broker = context.broker(f"namesrvAddr={old.namesrv}")

@@ -10,7 +10,7 @@ import time
 import request_codes
 from driver import install
 from harness.broker import create_topic
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.wait import until
 from migration.cluster import OldCluster, permissions, send
@@ -122,17 +122,17 @@ def migrate_under_load(context, servers, client_jars, *more_topics):
     clients.stop_and_check()
 
 
-@test("migrate.under-load-from-4.9")
+@test("migrate.under-load-from-4.9", speed=Speed.HEAVY)
 def release_4(context):
     migrate_under_load(context, "apache-4.9", "java4")
 
 
-@test("migrate.under-load-from-5.5")
+@test("migrate.under-load-from-5.5", speed=Speed.HEAVY)
 def release_5(context):
     migrate_under_load(context, "apache", "java5", "timer", "pop")
 
 
-@test("migrate.with-the-defaults-of-the-clients-and-of-the-command")
+@test("migrate.with-the-defaults-of-the-clients-and-of-the-command", speed=Speed.HEAVY)
 def defaults(context):
     old = OldCluster(context, "apache", *CHECKS)
     topics = ("plain", "delayed", "transaction", "ordered")
@@ -154,7 +154,7 @@ def defaults(context):
     clients.stop_and_check()
 
 
-@test("migrate.back-names-a-group-that-reads-only-gantrys-queues")
+@test("migrate.back-names-a-group-that-reads-only-gantrys-queues", speed=Speed.HEAVY)
 def pinned(context):
     old = OldCluster(context, "apache")
     with old.connect() as client:
@@ -170,7 +170,7 @@ def pinned(context):
     assert permissions(old, "pinned")["new-a"] == 6
 
 
-@test("migrate.both-consumers-of-a-group-keep-their-share")
+@test("migrate.both-consumers-of-a-group-keep-their-share", speed=Speed.HEAVY)
 def load_stays_spread(context):
     old = OldCluster(context, "apache")
     topics = ("shared", "shared-timer", "shared-delay")
@@ -206,7 +206,7 @@ def load_stays_spread(context):
     clients.stop_and_check()
 
 
-@test("migrate.a-broadcasting-consumer-stops-after-the-switch")
+@test("migrate.a-broadcasting-consumer-stops-after-the-switch", speed=Speed.HEAVY)
 def broadcast(context):
     old = OldCluster(context, "apache")
     with old.connect() as client:

@@ -6,7 +6,7 @@ import time
 import request_codes
 from harness.broker import create_topic, read_queue, send_ext
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from migration.cluster import BILLING, OldCluster, commit, send
@@ -24,7 +24,7 @@ def offset_of_billing(client):
     return int(client.call(request_codes.QUERY_CONSUMER_OFFSET, BILLING).ext.get("offset", -1))
 
 
-@test("mirror.retries-begin-at-the-first-unacknowledged-pop")
+@test("mirror.retries-begin-at-the-first-unacknowledged-pop", speed=Speed.HEAVY)
 def popped(context):
     old = OldCluster(context, "apache", "fileReservedTime=168")
     target, broker = second_cluster(context)
@@ -56,7 +56,7 @@ def popped(context):
         until("the last ack", lambda: mirrored_offset() == 4)
 
 
-@test("mirror.pops-that-the-source-keeps-in-rocksdb")
+@test("mirror.pops-that-the-source-keeps-in-rocksdb", speed=Speed.HEAVY)
 def hidden_pops(context):
     old = OldCluster(context, "apache", "popConsumerKVServiceInit=true", "popConsumerKVServiceEnable=true")
     target, broker = second_cluster(context)
@@ -78,7 +78,7 @@ def hidden_pops(context):
     assert read_queue(broker, retries["topic"], 0)[0] == b"message"
 
 
-@test("mirror.retries-of-pop-groups-and-old-dead-letters")
+@test("mirror.retries-of-pop-groups-and-old-dead-letters", speed=Speed.HEAVY)
 def group_topics(context):
     old = OldCluster(context, "apache-4.9.0")
     target, broker = second_cluster(context)

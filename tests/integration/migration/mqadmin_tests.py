@@ -9,7 +9,7 @@ import request_codes
 from driver import install
 from harness.broker import BINARIES, free_port
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import gantry
 from harness.wait import until
 from wire.framework import heartbeat_body
@@ -113,7 +113,7 @@ def unreachable_broker(context):
     assert ["DefaultCluster", "orders"] in rows(shop.admin("topicList -c"))
 
 
-@test("mqadmin.agrees-with-apache")
+@test("mqadmin.agrees-with-apache", speed=Speed.HEAVY)
 def agrees_with_apache(context):
     shop = Shop(context)
     java = ["java", "-XX:TieredStopAtLevel=1", f"-Duser.home={context.work}", "-Drocketmq.home.dir=.",
@@ -143,7 +143,7 @@ def agrees_with_apache(context):
             assert ours and ours == theirs, (words, different[:6], apache.stderr)
 
 
-@test("mqadmin.the-page-names-commands-of-gantry")
+@test("mqadmin.the-page-names-commands-of-gantry", speed=Speed.HEAVY)
 def page(_):
     table = re.findall(r"^\| (\w+) \| (.*?) \| (?:works|differs|no meaning here) \|", PAGE.read_text(), re.M)
     assert len(table) > 90, table

@@ -9,7 +9,7 @@ import request_codes
 from driver.target import ADMIN, SECURED, USERS
 from harness.broker import create_topic, read_queue, send_ext
 from harness.namesrv import NameServer
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tool import command, gantry
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
@@ -30,7 +30,7 @@ def signed_by(user, password):
     return {"env": {**os.environ, "GANTRY_USER": user, "GANTRY_PASSWORD": password}}
 
 
-@test("migrate.says-what-an-old-broker-holds")
+@test("migrate.says-what-an-old-broker-holds", speed=Speed.HEAVY)
 def holdings(context):
     old = OldCluster(context, "apache", NO_CHECKS, "enablePropertyFilter=true")
     old.store_one_of_each()
@@ -67,7 +67,7 @@ def holdings(context):
     assert "order 4" in old.tool("consume", "orders", "--from=earliest").stdout
 
 
-@test("migrate.changes-between-the-steps")
+@test("migrate.changes-between-the-steps", speed=Speed.HEAVY)
 def changes(context):
     old = OldCluster(context, "apache")
     new = old.add_gantry("new-a")
@@ -103,7 +103,7 @@ def changes(context):
     until("the released topic", lambda: permissions(old, "orders")["new-a"] == 6)
 
 
-@test("migrate.a-broker-that-is-down-is-not-drained")
+@test("migrate.a-broker-that-is-down-is-not-drained", speed=Speed.HEAVY)
 def broker_down(context):
     old = OldCluster(context, "apache", brokers=("old-a", "old-b"))
     new = [old.add_gantry(name) for name in ("new-a", "new-b")]
@@ -133,7 +133,7 @@ def broker_down(context):
     until("the advice", lambda: old.status()["next"].startswith("start broker old-a"))
 
 
-@test("migrate.a-lost-record-is-not-an-empty-one")
+@test("migrate.a-lost-record-is-not-an-empty-one", speed=Speed.HEAVY)
 def lost_record(context):
     old = OldCluster(context, "apache", "registerNameServerPeriod=10000", brokers=("old-a", "old-b"))
     old.add_gantry("new-a")
@@ -172,7 +172,7 @@ def check_rights_of_billing(broker):
         assert client.call(request_codes.SEND_MESSAGE, send_ext("secrets", 0), b"x").code != 0
 
 
-@test("migrate.users-of-5.5")
+@test("migrate.users-of-5.5", speed=Speed.HEAVY)
 def users(context):
     old, admin = OldCluster(context, "apache", *USERS, *SECURED, user=ADMIN), signed_by(*ADMIN)
     for topic in ("orders", "secrets"):
@@ -201,7 +201,7 @@ def users(context):
     assert "copied user billing" in old.tool("migrate", "back", "--copy-users", **admin).stderr
 
 
-@test("migrate.users-of-4.9")
+@test("migrate.users-of-4.9", speed=Speed.HEAVY)
 def plain_acl(context):
     file = context.work / "old-a/conf/plain_acl.yml"
     file.parent.mkdir(parents=True)
@@ -219,7 +219,7 @@ def plain_acl(context):
     check_rights_of_billing(new)
 
 
-@test("migrate.the-store-of-a-4.9-master-opens")
+@test("migrate.the-store-of-a-4.9-master-opens", speed=Speed.HEAVY)
 def store_of_release_4(context):
     old = OldCluster(context, "apache-4.9", NO_CHECKS)
     old.store_one_of_each()

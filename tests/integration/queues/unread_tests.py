@@ -9,7 +9,7 @@ from harness.broker import send_ext
 from harness.disk import SmallDisk
 from harness.group import Group, restart_days_later
 from harness.queue_kinds import FILE_BYTES, Queue, Stage
-from harness.runner import test
+from harness.runner import Speed, test
 from harness.tenants import ADMIN, Session
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
@@ -211,14 +211,14 @@ def dropped(context):
     check_dropped_topics([broker], lambda: broker, lambda: None)
 
 
-@test("unread.a-set-holds-a-dropped-topic-until-a-reset")
+@test("unread.a-set-holds-a-dropped-topic-until-a-reset", speed=Speed.LONG)
 def dropped_on_a_set(context):
     members = Group(context, *SMALL_FILES, "flushDiskType=SYNC_FLUSH")
     members.start()
     check_dropped_topics(members.members, members.leader, members.converge)
 
 
-@test("unread.one-among-thousands-of-topics-and-groups-holds-the-log")
+@test("unread.one-among-thousands-of-topics-and-groups-holds-the-log", speed=Speed.HEAVY)
 def thousands(context):
     broker = context.broker(*SMALL_FILES, "flushDiskType=ASYNC_FLUSH")
     broker.start()
