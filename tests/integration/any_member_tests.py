@@ -4,9 +4,10 @@
 import json
 import time
 
-from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
+from access_tests import REFUSED, call
 from harness.group import Group
 from harness.runner import Speed, test
+from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
 
 TOPIC = {
     "topic": "orders",

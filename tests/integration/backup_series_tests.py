@@ -3,10 +3,11 @@
 
 import json
 
-from backup_tests import NOBODY, back_up, bucket, filled, restore
+from backup_tests import bucket
 from harness.broker import check_acked
 from harness.group import Group
 from harness.runner import Speed, test
+from harness.stores import NOBODY, back_up, filled, restore
 from harness.tool import gantry
 
 

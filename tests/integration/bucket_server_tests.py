@@ -11,12 +11,13 @@ import zlib
 import rclone
 import seaweedfs
 from backup_series_tests import retention
-from backup_tests import back_up, restored
 from bucket_tests import PLACE, prepared
 from harness.broker import check_acked, free_port
 from harness.mock_s3 import MockS3, key_and_certificate
 from harness.runner import Skip, Speed, test
-from tier_tests import loaded, offload, tiered
+from harness.stores import back_up, restored
+from harness.tiered_sets import offload
+from tier_tests import loaded, tiered
 
 
 def started(context, server, tls):

@@ -4,10 +4,10 @@ import base64
 import hashlib
 import time
 
-from backup_tests import back_up, filled, restored
 from harness.broker import check_acked
 from harness.mock_s3 import MockS3
 from harness.runner import test
+from harness.stores import back_up, filled, restored
 
 PLACE = "s3://mq/backups & more"
 

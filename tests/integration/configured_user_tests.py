@@ -3,10 +3,11 @@
 import json
 import os
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED, call
+from access_tests import REFUSED, call
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import gantry
+from harness.users import ADMIN, FIRST_USER, MEMBERS
 from harness.wait import until
 
 CREATE, UPDATE, DELETE, GET, LIST, PUT_RULES = range(3001, 3007)

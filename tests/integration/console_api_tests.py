@@ -3,10 +3,11 @@
 import json
 import re
 
-from access_tests import ADMIN, ALICE, FIRST_USER, call
+from access_tests import call
 from harness.console import ROOT, ask, proof, shared, status, tell, token_of, up
 from harness.runner import test
 from harness.tool import gantry
+from harness.users import ADMIN, ALICE, FIRST_USER
 from harness.wait import until
 
 SECURED = ("--set", "authenticationEnabled=true", "--set", "authorizationEnabled=true", "--set", FIRST_USER)

@@ -3,7 +3,7 @@
 import signal
 from urllib.parse import quote
 
-from access_tests import ADMIN, call
+from access_tests import call
 from console_api_tests import messages_in, printed, secured
 from harness.broker import send_ext
 from harness.browser import ENTER, TAB
@@ -11,6 +11,7 @@ from harness.console import ConsoleBrowser, proof, serve, shared, status, up
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.tool import command, gantry
+from harness.users import ADMIN
 from harness.wait import until
 from table_limit_tests import encoded, serve_all
 from wire import remoting

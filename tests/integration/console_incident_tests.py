@@ -4,14 +4,14 @@ import csv
 import io
 import json
 
-from access_tests import ADMIN
 from console_api_tests import printed, secured
 from harness.broker import pull_ext, send_ext
 from harness.console import ConsoleBrowser, ask, serve, shared, up
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
-from harness.tenants import Session, login, rules
+from harness.session import Session
 from harness.tool import command, gantry
+from harness.users import ADMIN, login, rules
 from harness.wait import until
 from wire import remoting
 

@@ -9,8 +9,8 @@ import subprocess
 from doctor_tests import started
 from harness.broker import BINARIES, send_ext
 from harness.runner import test
+from harness.session import Session
 from harness.shim import shimmed
-from harness.tenants import Session
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
 from harness.wait import until

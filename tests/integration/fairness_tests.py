@@ -13,10 +13,11 @@ from harness.mock_s3 import MockS3
 from harness.namesrv import NameServer
 from harness.quotas import limit
 from harness.runner import test
+from harness.tiered_sets import FAILURES, offload
 from harness.transactions import Producer
 from harness.wait import until
 from rpc.client import Client
-from tier_tests import FAILURES, bodies, offload, pop, tiered, topic_ext
+from tier_tests import bodies, pop, tiered, topic_ext
 from wire import remoting
 from wire.framework import send, send_ext
 

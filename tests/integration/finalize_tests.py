@@ -4,11 +4,11 @@
 import json
 import subprocess
 
-from backup_tests import back_up, filled, restored
 from harness.broker import check_acked
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.stores import back_up, filled, restored
 from harness.tool import gantry
 from harness.wait import until
 

@@ -7,11 +7,11 @@ import time
 
 import recover_tests
 import request_codes as codes
-from backup_tests import back_up, restore
 from harness.broker import create_topic
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
+from harness.stores import back_up, restore
 from harness.wait import until
 from light_queue_tests import DOOR, ENABLED
 from waiting_tests import SMALL_FILES, Client, done, started

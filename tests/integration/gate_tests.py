@@ -8,7 +8,7 @@ import stat
 import struct
 import subprocess
 
-from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call, stored
+from access_tests import REFUSED, call, stored
 from grpc_admin_tests import with_admin
 from harness.broker import http_token, pull, send_ext
 from harness.console import proof, shared, status, token_of, up
@@ -16,6 +16,7 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
 from harness.tool import gantry
+from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
 from harness.wait import until
 from page import example
 from rpc.admin import METHODS, Admin

@@ -4,7 +4,9 @@ import contextlib
 import json
 
 from harness.runner import test
-from harness.tenants import HOLDERS, OWN, SECRET, Session, Tenants, login
+from harness.session import Session
+from harness.tenants import HOLDERS, OWN, SECRET, Tenants
+from harness.users import login
 from harness.wait import until
 from light_queue_tests import ENABLED, EVERY
 from rpc.client import Client, status, time_of

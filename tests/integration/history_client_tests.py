@@ -9,7 +9,7 @@ import time
 
 from driver import install
 from harness.runner import Speed, test
-from harness.steady_clients import grpc_client
+from harness.steady_clients import RETRY_SOON, TOPICS, grpc_client
 from harness.tool import gantry
 from harness.wait import until
 from history_tests import RECORDED, Client
@@ -17,8 +17,6 @@ from quota_tests import with_names
 from rpc.agent import LANGUAGES, REMOTING, WAIT_SECONDS
 from wire import remoting
 
-RETRY_SOON = {"type": "CUSTOMIZED", "customizedRetryPolicy": {"next": [1000]}}
-TOPICS = {"Plain": "NORMAL", "Timed": "DELAY", "Halves": "TRANSACTION"}
 TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC"
 # Whether each attempt succeeds, by body.
 OUTCOMES = {"good": ["true"], "once": ["false", "true"], "fail": ["false", "false"]}

@@ -9,12 +9,13 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, Stage
 from harness.runner import test
-from harness.tenants import ADMIN, OWN, SECRET, Session, Tenants, login, rules
-from harness.tiered_sets import Site, end_transaction, uploads
+from harness.session import Session
+from harness.tenants import ADMIN, OWN, SECRET, Tenants
+from harness.tiered_sets import FILE_BYTES, Site, end_transaction, log_of, uploads
 from harness.tool import gantry
+from harness.users import login, rules
 from harness.wait import until
 from quota_tests import with_names
-from tier_tests import FILE_BYTES, log_of
 from wire import remoting
 
 RECORDED = "messageHistory=true"

@@ -10,15 +10,15 @@ from harness.broker import free_port, send_ext
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.placement import Sets
-from harness.request_rows import MESSAGE_ID, TAG
 from harness.runner import Speed, test
-from harness.tenants import ADMIN, OWN, SECRET, USERS, Session, Tenants, login, rules
-from harness.tiered_sets import Site, uploads
+from harness.session import MESSAGE_ID, TAG, Session
+from harness.tenants import ADMIN, OWN, SECRET, USERS, Tenants
+from harness.tiered_sets import Site, fill_files, offload, uploads
 from harness.tool import gantry
+from harness.users import login, rules
 from harness.wait import until
 from rpc.client import Client, ok
 from summary_tests import create_topics
-from tier_tests import fill_files, offload
 from wire import remoting
 
 RESEND, TRANSACTIONS, TRENDS = 290017, 290019, 290020

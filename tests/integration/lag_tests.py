@@ -11,11 +11,12 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, Stage
 from harness.runner import Speed, test
+from harness.tiered_sets import offload
 from harness.tool import gantry
 from harness.wait import until
 from quota_tests import with_names
 from rpc.client import Client, ok
-from tier_tests import offload, pop, tiered, topic_ext
+from tier_tests import pop, tiered, topic_ext
 from wire import remoting
 from wire.framework import heartbeat_body
 

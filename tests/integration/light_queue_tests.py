@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Light message queues are replicated, survive restarts, and need little memory."""
 
-from access_tests import ADMIN, ALICE, REFUSED, call, with_alice
+from access_tests import REFUSED, call, with_alice
 from harness.broker import pull, send_ext
 from harness.group import Group
 from harness.limited import little, peak_bytes
 from harness.runner import Speed, test
+from harness.users import ADMIN, ALICE
 from wire import remoting
 
 ENABLED = ("enableLmq=true", "enableMultiDispatch=true")

@@ -6,7 +6,7 @@ import time
 from harness.broker import send_ext
 from harness.namesrv import NameServer
 from harness.runner import test
-from harness.tenants import Session
+from harness.session import Session
 from harness.tool import gantry
 from harness.wait import until
 from incident_request_tests import dead_letter, push_consumer, resend, subscribe

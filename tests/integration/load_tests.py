@@ -3,7 +3,7 @@
 
 import json
 
-from access_tests import ADMIN, ALICE, REFUSED, call, with_alice
+from access_tests import REFUSED, call, with_alice
 from grpc_tests import start
 from harness.broker import pull_ext, send_ext
 from harness.group import Group
@@ -12,6 +12,7 @@ from harness.queue_kinds import Queue, Stage
 from harness.quotas import limit
 from harness.runner import Speed, test
 from harness.tool import gantry
+from harness.users import ADMIN, ALICE
 from harness.wait import until
 from lag_tests import commit, postpone, produce, send_back, subscribe, succeed
 from quota_tests import with_names

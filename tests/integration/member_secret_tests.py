@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The member secret that access control derives from the brokers' credentials, and how it changes member by member."""
-from access_tests import FIRST_USER, MEMBERS
 from harness.broker import BINARIES, check_acked
 from harness.group import Group, Recorder
 from harness.peer_frames import HEADER_HELLO, Connection, fields
 from harness.rolling import earlier_binaries
 from harness.runner import Speed, test
+from harness.users import FIRST_USER, MEMBERS
 from stranger_tests import attack, everything, terms_of
 from upgrade_tests import requires_proofs
 

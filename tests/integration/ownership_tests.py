@@ -5,19 +5,19 @@ import json
 import os
 import random
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED, call
+from access_tests import REFUSED, call
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
 from harness.runner import Speed, test
 from harness.tool import gantry
+from harness.users import ADMIN, MEMBERS, SECURED
 from harness.wait import until
 from tier_tests import topic_ext
 from wire import remoting
 
 NAMESPACES = ("shop", "team", "audit")
 PLURALS = {"topic": "gantrytopics", "group": "gantryconsumergroups", "user": "gantryusers"}
-SECURED = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS)
 # Specs that are refused.
 WRONG = {
     "topic": {"brokerSet": "none"},

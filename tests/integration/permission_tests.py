@@ -9,10 +9,12 @@ import urllib.request
 
 from harness import console
 from harness import request_rows as rows
-from harness.request_rows import CLIENT, KEY, LITE, MESSAGE_ID, Target
+from harness.request_rows import Target
 from harness.runner import test
-from harness.tenants import ADMIN, FORBIDDEN, HOLDERS, MARKER, OWN, RULES, SECRET, Session, Tenants, login, rules
+from harness.session import CLIENT, KEY, LITE, MESSAGE_ID, Session, common_fields
+from harness.tenants import ADMIN, FORBIDDEN, HOLDERS, MARKER, OWN, RULES, SECRET, Tenants
 from harness.transactions import Producer
+from harness.users import login, rules
 from harness.wait import until
 from rpc import http2
 from rpc.admin import Admin
@@ -55,7 +57,7 @@ class Sweep:
 
 
 def call_row(session, row, target):
-    return session.call(row.code, row.body, **{**rows.common_fields(target), **row.fields})
+    return session.call(row.code, row.body, **{**common_fields(target.topic, target.group), **row.fields})
 
 
 def call_method(client, method, fields):

@@ -7,10 +7,9 @@ import time
 
 from harness.placement import Sets
 from harness.runner import Speed, test
-from harness.steady_clients import grpc_client
+from harness.steady_clients import RETRY_SOON, TOPICS, grpc_client
 from harness.tool import command
 from harness.wait import until
-from history_client_tests import RETRY_SOON, TOPICS
 from rpc.agent import REMOTING, WAIT_SECONDS
 
 

@@ -6,11 +6,10 @@ import time
 from pathlib import Path
 
 from libraries import yaml
-from harness.placement import Sets
+from harness.placement import READ, READ_WRITE, Sets, commit, offset_of
 from harness.runner import Speed, test
 from harness.wait import until
 from page import example
-from placement_tests import READ, READ_WRITE, commit, offset_of
 
 STEP_SECONDS = 150  # a step waits for a minute
 

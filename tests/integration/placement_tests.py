@@ -6,25 +6,17 @@ import re
 import time
 
 import request_codes as codes
-from harness.placement import Sets
+from harness.placement import READ, READ_WRITE, Sets, commit, offset_of
 from harness.runner import Speed, test
-from harness.tenants import ADMIN, USERS, Session, login, rules
+from harness.session import Session
+from harness.tenants import ADMIN, USERS
 from harness.terminal import Terminal
 from harness.transactions import COMMIT, NO_CHECKS, Producer
+from harness.users import login, rules
 from harness.wait import until
 from page import example, missing_lines
 from wire import remoting
 from wire.framework import heartbeat_body
-
-READ, READ_WRITE = 4, 6
-
-
-def commit(client, group, offset, topic="orders"):
-    client.must(15, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
-
-
-def offset_of(client, group, topic="orders"):
-    return client.call(14, consumerGroup=group, topic=topic, queueId=0).ext.get("offset")
 
 
 def orders_on_a(context, *settings, **options):

@@ -5,12 +5,13 @@ import os
 import random
 import subprocess
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED
+from access_tests import REFUSED
 from driver import install
 from harness.broker import create_topic, pull_ext, send_ext
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.tool import gantry
+from harness.users import ADMIN, FIRST_USER, MEMBERS
 from harness.wait import until
 from wire import remoting
 

@@ -5,13 +5,14 @@ import http.client
 import socket
 import subprocess
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS, REFUSED, call
+from access_tests import REFUSED, call
 from harness.broker import BINARIES, await_ready, free_port
 from harness.console import serve
 from harness.namesrv import NameServer
 from harness.network import Network
 from harness.runner import test
 from harness.tool import command
+from harness.users import ADMIN, FIRST_USER, MEMBERS
 from harness.wait import until
 from rpc.admin import Admin
 from wire import remoting

@@ -9,7 +9,7 @@ import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, call
+from access_tests import call
 from dedup_tests import batch
 from doctor_tests import findings
 from grpc_tests import start
@@ -22,6 +22,7 @@ from harness.quotas import limit, put
 from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.tool import gantry
+from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
 from harness.wait import until
 from page import example
 from rpc import agent

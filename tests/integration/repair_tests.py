@@ -4,33 +4,30 @@
 import contextlib
 import functools
 import os
-import random
 import re
 import shutil
 import time
 
-from access_tests import FIRST_USER, MEMBERS
 from authority import Authority
 from dedup_tests import create as create_deduplicated
 from dedup_tests import send as send_once
 from doctor_tests import findings
-from harness.broker import Load, StartError, check_acked, offsets_and_bodies, pull, read_queue, send_ext
+from harness.broker import StartError, check_acked, offsets_and_bodies, pull, read_queue, send_ext
+from harness.corruption import (
+    COUNT, ENTRY, ERRORS, GARBAGE, PAGE, ZEROS, check_consumer, fill_queue, log_file, overwrite, queue_file, tiered_settings,
+)
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
 from harness.runner import Speed, test
 from harness.shim import shimmed
-from harness.tiered_sets import HALF, end_transaction
+from harness.tiered_sets import FILE_BYTES, HALF, SETTINGS, end_transaction, fill_files, log_of, offload, status
 from harness.tool import gantry
+from harness.users import FIRST_USER, MEMBERS, secret_setting
 from harness.wait import until
-from tier_tests import FAILURES, FILE_BYTES, SETTINGS, fill_files, log_of, offload, status
 from tls_tests import SET, members_tls
-from upgrade_tests import secret_setting
 
-PAGE, ENTRY, COUNT = 4096, 20, 500
 LAST_FILE = 5  # after COUNT messages of 10,000 bytes
-ZEROS, GARBAGE = bytes(PAGE), random.Random(1).randbytes(PAGE)
-ERRORS = (*FAILURES, "reading a consume queue failed", "reading the log failed", "the log that a lagging member needs")
 SKIP = ("tier", "skip-corrupt", "--broker", "broker-a", "--accept-loss")
 
 
@@ -41,55 +38,10 @@ def started(group):
     return group.leader()
 
 
-def tiered_settings(context):
-    return (*SETTINGS, f"tierPlace={context.work}/bucket", "tierRecoveryInterval=0")
-
-
 def tiered_leader(group):
     started(group)
     until("tiered storage", lambda: status(group.leader())["enabled"])
     return group.leader()
-
-
-def log_file(member, number=0):
-    return member.store / "commitlog" / f"{number * FILE_BYTES:020}"
-
-
-def queue_file(member, topic):
-    return member.store / "consumequeue" / topic / "0" / f"{0:020}"
-
-
-def overwrite(path, at, data):
-    with open(path, "r+b") as file:
-        file.seek(at)
-        file.write(data)
-
-
-def send(leader, topic, count=COUNT, size=20):
-    """Returns when the queue's file has the entries."""
-    leader.create_topic(topic, 1)
-    load = Load(leader, topic, queues=1, size=size)
-    load.run(count)
-    load.drain()
-    path, last = queue_file(leader, topic), max(offset for _, offset in load.acked)
-    until("the queue's file", lambda: path.exists() and any(path.read_bytes()[last * ENTRY :][:ENTRY]))
-    return load.acked
-
-
-def check_consumer(member, topic, acked):
-    """A consumer may have to wait, but is never sent past a message."""
-    found, offset = {}, 0
-
-    def has_ended():
-        nonlocal offset
-        while (answer := pull(client, topic, 0, offset)).code in (0, 20, 21):
-            found.update({(0, at): body for at, body in offsets_and_bodies(answer.body)})
-            offset = int(answer.ext["nextBeginOffset"])
-        return answer.code == 19 and offset >= int(answer.ext["maxOffset"])
-
-    with member.connect() as client:
-        until(f"the end of {topic}", has_ended)
-    assert found == dict(acked.items()), f"{topic}: {len(found)} of {len(acked)} messages"
 
 
 def make_leader(group, member):
@@ -133,7 +85,7 @@ def uploads(context):
         MEMBERS,
     )
     leader = tiered_leader(group)
-    sent = {topic: send(leader, topic) for topic in QUEUE_FAULTS}
+    sent = {topic: fill_queue(leader, topic) for topic in QUEUE_FAULTS}
     group.converge()
     damage_queues(leader, sent)
     overwrite(log_file(leader), 0, ZEROS)
@@ -157,7 +109,7 @@ def lost_files(context):
     until("the bucket", place.exists)
     place.rename(context.work / "away")
     place.write_text("an outage")
-    acked = send(leader, "T", size=10_000)
+    acked = fill_queue(leader, "T", size=10_000)
     group.converge()
     leader.stop()
     log_file(leader, 0).unlink()
@@ -212,7 +164,7 @@ def pending_offloaded(context):
 @test("repair.the-bucket-serves-a-lost-offloaded-file", speed=Speed.HEAVY)
 def lost_offloaded(context):
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h"))
-    acked = send(broker, "T")
+    acked = fill_queue(broker, "T")
     fill_files(broker, 2)
     until("the upload", lambda: status(broker)["offloadedEnd"] >= FILE_BYTES)
     broker.stop()
@@ -224,7 +176,7 @@ def lost_offloaded(context):
 @test("repair.the-bucket-serves-a-corrupt-offloaded-file", speed=Speed.HEAVY)
 def corrupt_offloaded(context):
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h"))
-    acked = send(broker, "T", size=5000)
+    acked = fill_queue(broker, "T", size=5000)
     until("the upload", lambda: status(broker)["offloadedEnd"] >= FILE_BYTES)
     broker.stop()
     overwrite(log_file(broker), 20 * PAGE, 9 * ZEROS)
@@ -236,7 +188,7 @@ def corrupt_offloaded(context):
 def oldest_files(context):
     group = Group(context, *SETTINGS)
     leader = started(group)
-    acked = send(leader, "T", size=10_000)
+    acked = fill_queue(leader, "T", size=10_000)
     group.converge()
     for losers in ([leader], group.members):
         for member in losers:
@@ -303,7 +255,7 @@ def restart_without_tiering(context):
 
 
 def check_queue_bounds(broker):
-    sent = {topic: send(broker, topic) for topic in QUEUE_FAULTS}
+    sent = {topic: fill_queue(broker, topic) for topic in QUEUE_FAULTS}
     broker.stop()
     for end in (broker.kill, broker.stop):
         damage_queues(broker, sent)
@@ -335,7 +287,7 @@ def reads(context):
     leader = started(group)
     behind = group.followers(leader)[0]
     behind.stop()
-    sent = {topic: send(leader, topic) for topic in QUEUE_FAULTS}
+    sent = {topic: fill_queue(leader, topic) for topic in QUEUE_FAULTS}
     leader.stop()  # empties its caches
     leader.start()
     make_leader(group, leader)
@@ -354,7 +306,7 @@ def read_errors(context):
     link = context.work / "bad"
     group = Group(context, *tiered_settings(context), inside=lambda: shimmed(context, SHIM_BAD_PAGE=link))
     leader = tiered_leader(group)
-    acked = send(leader, "T")
+    acked = fill_queue(leader, "T")
     link.symlink_to(log_file(leader))
     fill_files(leader, 1)
     until("another leader", lambda: group.leader() is not leader)
@@ -378,7 +330,7 @@ def accept_loss(names, leader, acked):
 def single(context):
     names = NameServer(context)
     broker = tiered_leader(Group.of_one(context, *tiered_settings(context), f"namesrvAddr={names.address}"))
-    acked = send(broker, "T")
+    acked = fill_queue(broker, "T")
     gantry(names.address, *SKIP, status=1)
     overwrite(log_file(broker), 8 * PAGE, GARBAGE)
     fill_files(broker, 4)
@@ -404,7 +356,7 @@ def lose_the_only_copy(context, is_offloaded):
         fill_files(broker, 2)
         until("the upload", lambda: status(broker)["offloadedEnd"] >= FILE_BYTES)
     else:
-        send(broker, "T")
+        fill_queue(broker, "T")
     broker.stop()
     broker.start()  # a start verifies the log only after the last checkpoint
     broker.stop()
@@ -455,7 +407,7 @@ def consent_and_the_bucket(context):
 def crash_and_lose_a_file(context, count):
     """Returns the set, its messages, and the file that the first `count` members have lost."""
     group = Group(context, *tiered_settings(context), "tierLocalTime=1h")
-    acked = send(tiered_leader(group), "T", size=10_000)
+    acked = fill_queue(tiered_leader(group), "T", size=10_000)
     until("the uploads", lambda: status(group.leader())["offloadedEnd"] >= log_of(group.leader())["end"] - FILE_BYTES)
     group.converge()
     good = log_file(group.members[0], 1).read_bytes()
@@ -474,7 +426,7 @@ def crash_alone(context, damage, number=1):
     """Returns a broker that refuses to start, its messages, the good file, and the setting that accepts the loss."""
     group = Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h")
     broker = tiered_leader(group)
-    acked = send(broker, "T", size=10_000)
+    acked = fill_queue(broker, "T", size=10_000)
     assert log_of(broker)["end"] // FILE_BYTES == LAST_FILE
     broker.kill()
     good = log_file(broker, number).read_bytes()
@@ -519,7 +471,7 @@ def single_accepts(context):
 def interrupted_rebuild(context):
     group = Group.of_one(context, *tiered_settings(context), "tierLocalTime=1h")
     broker = tiered_leader(group)
-    acked = send(broker, "T", size=10_000)
+    acked = fill_queue(broker, "T", size=10_000)
     broker.stop()
     broker.start()
     with group.leader().connect() as client:
@@ -581,7 +533,7 @@ def member_down(context):
     names = NameServer(context)
     group = Group(context, *tiered_settings(context), f"namesrvAddr={names.address}")
     leader = tiered_leader(group)
-    acked = send(leader, "T")
+    acked = fill_queue(leader, "T")
     group.converge()
     down = group.followers(leader)[0]
     down.stop()
@@ -601,7 +553,7 @@ def mixed(context):
     group = Group(context, f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000")
     damaged, _, earlier = group.members
     earlier.binaries = earlier_binaries()
-    acked = send(started(group), "T")
+    acked = fill_queue(started(group), "T")
     group.converge()
     damaged.stop()
     damaged.start()

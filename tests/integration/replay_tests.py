@@ -8,9 +8,10 @@ from harness.broker import pull, pull_ext, send_ext
 from harness.limited import assert_within_memory, little
 from harness.mock_s3 import MockS3
 from harness.runner import Speed, test
+from harness.tiered_sets import log_of, status
 from harness.wait import until
 from rpc.client import Client
-from tier_tests import bodies, log_of, pop, status
+from tier_tests import bodies, pop
 
 
 class Offloaded:

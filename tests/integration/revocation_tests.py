@@ -6,9 +6,10 @@ import functools
 
 from harness.broker import free_port
 from harness.namesrv import NameServer
-from harness.request_rows import CLIENT, LITE, Target, common_fields
 from harness.runner import test
-from harness.tenants import ADMIN, MARKER, USERS, Session, login, rules
+from harness.session import CLIENT, LITE, Session, common_fields
+from harness.tenants import ADMIN, MARKER, USERS
+from harness.users import login, rules
 from harness.wait import until
 from rpc.client import Client
 from wire import remoting
@@ -34,7 +35,7 @@ CHANGES = {
 def begin_poll(stack, broker, user, code, group):
     """Returns a function that waits for the response."""
     connection = stack.enter_context(remoting.Connection(broker.address, 60, login(user)))
-    fields = {**common_fields(Target(user, group, None, None)), "pollTime": WAIT_MS, "invisibleTime": WAIT_MS}
+    fields = {**common_fields(user, group), "pollTime": WAIT_MS, "invisibleTime": WAIT_MS}
     fields = {name: str(value) for name, value in {**fields, "sysFlag": 6, "suspendTimeoutMillis": WAIT_MS}.items()}
     connection.request(code, fields)
     assert connection.call(POLLING_INFO, fields).code == 0  # requests are admitted in order

@@ -4,17 +4,16 @@
 import subprocess
 
 from acknowledged import Acknowledged
-from backup_tests import back_up, filled
 from finalize_tests import level_of, newest_level
 from harness.broker import BINARIES, StartError, check_acked
 from harness.rolling import RollingSet, earlier_binaries
 from harness.runner import Skip, Speed, test
 from harness.sites import Site
-from harness.tiered_sets import PLACE, recovery_point
+from harness.stores import back_up, filled
+from harness.tiered_sets import PLACE, SETTINGS, fill_files, recovery_point
 from harness.tiered_sets import Site as TieredSite
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
-from tier_tests import SETTINGS, fill_files
 from upgrade_tier_tests import offload_step
 
 

@@ -5,10 +5,11 @@ import os
 import ssl
 import subprocess
 
-from access_tests import ADMIN, FIRST_USER, REFUSED, call
+from access_tests import REFUSED, call
 from authority import Authority, served
 from harness.broker import BINARIES
 from harness.runner import test
+from harness.users import ADMIN, FIRST_USER
 from wire import remoting
 
 CERTIFICATE = "-Dtls.server.certPath=a.crt -Dtls.server.keyPath=a.key"

@@ -6,9 +6,8 @@ import time
 
 from harness.runner import Speed, test
 from harness.sites import two_sites
-from harness.steady_clients import grpc_client
+from harness.steady_clients import RETRY_SOON, TOPICS, grpc_client
 from harness.wait import until
-from history_client_tests import RETRY_SOON, TOPICS
 from history_tests import Client
 from rpc.agent import REMOTING, WAIT_SECONDS, Refused
 

@@ -5,24 +5,16 @@ import json
 import os
 import zlib
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS
 from harness.broker import pull
 from harness.console import ConsoleBrowser, shared, up
 from harness.runner import Speed, test
-from harness.sites import Site, two_sites
+from harness.sites import Site, at, result, two_sites
 from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
+from harness.users import ADMIN, FIRST_USER, MEMBERS
 from harness.wait import until
 from wire import remoting
 from wire.framework import send
-
-
-def at(site, *words, **options):
-    return gantry(site.names.address, *words, **options)
-
-
-def result(site, *words, **options):
-    return json.loads(at(site, "--json", *words, **options).stdout)
 
 
 def primaries(site):

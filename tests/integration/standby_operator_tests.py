@@ -8,14 +8,14 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from access_tests import ADMIN, MEMBERS, call
+from access_tests import call
 from copies.readiness_tests import configure
 from harness.broker import BINARIES, free_port
 from harness.kubernetes import ApiServer, Sidecar
 from harness.operator import ObjectServer, Operator
 from harness.runner import Speed, test
 from harness.sites import SECONDS, Site, two_sites
-from ownership_tests import SECURED
+from harness.users import ADMIN, MEMBERS, SECURED
 from wire import remoting
 
 

@@ -3,19 +3,12 @@
 
 import shutil
 
-from access_tests import FIRST_USER, REFUSED, call
-from backup_tests import filled
-from harness.broker import StartError, check_acked
+from access_tests import REFUSED, call
+from harness.broker import check_acked
 from harness.runner import Speed, test
-from harness.sites import LINK, Site, two_sites
-
-
-def start_error(broker):
-    try:
-        broker.start()
-    except StartError as error:
-        return error.output
-    raise AssertionError("the broker has started")
+from harness.sites import LINK, Site, start_error, two_sites
+from harness.stores import filled
+from harness.users import FIRST_USER
 
 
 @test("standby.refuses-settings-that-do-not-match", speed=Speed.LONG)

@@ -5,21 +5,17 @@ import contextlib
 import re
 import time
 
-from access_tests import ADMIN, FIRST_USER, MEMBERS
-from backup_tests import back_up, restored
 from harness.broker import Load, StartError, pull, read_queue
+from harness.corruption import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, fill_queue, tiered_settings
 from harness.runner import Speed, test
-from harness.sites import two_sites
-from harness.tiered_sets import HALF, end_transaction
+from harness.sites import at, result, surplus_of, two_sites
+from harness.stores import back_up, restored
+from harness.tiered_sets import HALF, end_transaction, offload
 from harness.tiered_sets import send as send_one
+from harness.users import ADMIN, FIRST_USER, MEMBERS, secret_setting
 from harness.wait import until
 from light_retention_tests import bodies, pop
-from repair_tests import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, send, tiered_settings
 from snapshot_tests import delete_old_files
-from standby_command_tests import at, result
-from standby_tests import surplus_of
-from tier_tests import offload
-from upgrade_tests import secret_setting
 from wire import remoting
 
 SMALL_FILES = "mappedFileSizeCommitLog=1048576"
@@ -37,7 +33,7 @@ def corrupt(member, *pages):
 
 def filled_sites(context):
     east, west = two_sites(context, SMALL_FILES, linked=True)
-    acked = send(east.front(), "T", size=10_000)
+    acked = fill_queue(east.front(), "T", size=10_000)
     check_consumer(east.front(), "T", acked)  # creates the group
     west.await_copy_of(east)
     return east, west, acked
@@ -94,7 +90,7 @@ def whole_set(context):
 def upload(context):
     east, west = two_sites(context, *tiered_settings(context), linked=True)
     primary = east.front()
-    acked = send(primary, "T", 20, size=10_000)  # with those in flight less than a file, so nothing is uploaded yet
+    acked = fill_queue(primary, "T", 20, size=10_000)  # with those in flight less than a file, so nothing is uploaded yet
     west.await_copy_of(east)
     corrupt(primary, page_of(primary, acked[0, 5]))
     west.await_copy_of(east)
@@ -127,7 +123,7 @@ def losses(context):
 def absent_standby(context):
     east, west = two_sites(context, SMALL_FILES, "messageDelayLevel=30s", linked=True)
     primary = east.front()
-    acked = send(primary, "T", 20, size=10_000)
+    acked = fill_queue(primary, "T", 20, size=10_000)
     kinds = {"timer": "TIMER_DELAY_SEC\x0130\2", "delayed": "DELAY\x011\2"}
     with primary.connect() as client:
         for topic, properties in kinds.items():
@@ -231,7 +227,7 @@ def not_copied(context):
     east, west = two_sites(context, SMALL_FILES, linked=True)
     primary = east.front()
     east.link.cut()
-    acked = send(primary, "T", 20, size=10_000)
+    acked = fill_queue(primary, "T", 20, size=10_000)
     page = page_of(primary, acked[0, 5])
     intact = log_file(primary).read_bytes()[page * PAGE :][:PAGE]
     corrupt(primary, page)
@@ -255,7 +251,7 @@ def expired_surplus(context):
         east.link.cut()
         west.await_state("disconnected")
         if filler:
-            send(east.front(), "filler", filler, size=10_000)
+            fill_queue(east.front(), "filler", filler, size=10_000)
             delete_old_files(east.group, east.front())
         with east.front().connect() as client:
             send_one(client, "T", body)

@@ -6,17 +6,17 @@ import json
 import shutil
 import time
 
-from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
-from backup_tests import READER, back_up, filled, restored
+from access_tests import REFUSED, call
+from backup_tests import READER
 from harness.broker import StartError, check_acked, pull, pull_ext, read_queue, send_ext
 from harness.group import Recorder
 from harness.runner import Speed, test
-from harness.sites import READ_SURPLUS, two_sites, wipe
+from harness.sites import start_error, surplus_of, two_sites, wipe
+from harness.stores import back_up, filled, restored
 from harness.tiered_sets import HALF, end_transaction, send
+from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
 from harness.wait import until
 from snapshot_tests import delete_old_files
-from standby_refusal_tests import start_error
-from wire import remoting
 
 NOT_AVAILABLE, OFFSET_MOVED = 14, 21
 
@@ -29,15 +29,6 @@ def await_equal(east, west):
         return len({(node["log"]["committed"], node["stateDigest"]) for node in nodes}) == 1 and nodes[0]["stateDigest"]
 
     until("equal states", equal)
-
-
-def surplus_of(site):
-    (name,), data = site.wait("the surplus", lambda: site.status().get("surplusFiles")), b""
-    with site.front().connect() as client:
-        assert client.call(READ_SURPLUS, {"file": "../raft/hardstate", "offset": "0"}).code != 0
-        while piece := client.call(READ_SURPLUS, {"file": name, "offset": str(len(data))}).body:
-            data += piece
-    return [record["body"] for record in remoting.decode_records(data) if record["topic"] == "T"]
 
 
 @test("standby.a-switch-keeps-everything")

@@ -3,15 +3,13 @@
 
 import time
 
-from backup_tests import filled
 from harness import tiered_sets
 from harness.broker import check_acked
 from harness.runner import Speed, test
-from harness.sites import Site, two_sites
-from harness.tiered_sets import PLACE, purge, recovery_point, uploads
+from harness.sites import Site, surplus_of, two_sites
+from harness.stores import filled
+from harness.tiered_sets import FAILURES, PLACE, SETTINGS, log_of, purge, recovery_point, uploads
 from harness.wait import until
-from standby_tests import surplus_of
-from tier_tests import FAILURES, SETTINGS, log_of
 
 TIERED = (*SETTINGS, f"tierPlace={PLACE}", "tierDeleteAfter=1", "tierRecoveryInterval=1")
 

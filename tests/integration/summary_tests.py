@@ -3,11 +3,12 @@
 
 import json
 
-from access_tests import ADMIN, ALICE, REFUSED, call, with_alice
+from access_tests import REFUSED, call, with_alice
 from doctor_tests import started
 from harness.broker import send_ext
 from harness.runner import test
 from harness.tool import gantry
+from harness.users import ADMIN, ALICE
 
 SUMMARIES = 290007
 

@@ -3,10 +3,11 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
-from access_tests import ADMIN, ALICE, FIRST_USER, MEMBERS, REFUSED, call
+from access_tests import REFUSED, call
 from grpc_tests import GROUP, TOPIC, broker_set, one_broker, start
 from harness.broker import Load, check_acked, create_topic, read_queue, send_ext
 from harness.runner import test
+from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
 from harness.wait import until
 from rpc.client import Client, message, ok, status
 from wire import remoting

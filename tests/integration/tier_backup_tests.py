@@ -6,10 +6,9 @@ import os
 
 from harness.broker import read_queue
 from harness.runner import test
-from harness.tiered_sets import PLACE, Site, purge, recovery_point, send, uploads
+from harness.tiered_sets import PLACE, Site, offload, purge, recovery_point, send, status, uploads
 from harness.tool import gantry
 from harness.wait import until
-from tier_tests import offload, status
 
 
 def filled(site):

@@ -9,10 +9,12 @@ from doctor_tests import findings
 from harness.broker import check_acked, read_queue
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
-from harness.tiered_sets import HALF, PLACE, Site, end_transaction, purge, recovery_point, send, uploads
+from harness.tiered_sets import (
+    FILE_BYTES, HALF, PLACE, Site, end_transaction, fill_files, log_of, offload, purge, recovery_point, send, status, uploads,
+)
 from harness.tool import gantry
 from harness.wait import until
-from tier_tests import FILE_BYTES, fill_files, loaded, log_of, offload, open_deleted_files, status, topic_ext
+from tier_tests import loaded, open_deleted_files, topic_ext
 
 TAKES_OVER = ("tierTakeOver=true", "tierDeleteAfter=2")
 

@@ -9,9 +9,11 @@ from harness.broker import check_acked, pull, read_queue, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
-from harness.tiered_sets import HALF, Site, end_transaction, purge, recovery_point, send, uploads
+from harness.tiered_sets import (
+    FILE_BYTES, HALF, Site, end_transaction, fill_files, log_of, offload, purge, recovery_point, send, status, uploads,
+)
 from harness.wait import until
-from tier_tests import FILE_BYTES, bodies, fill_files, loaded, log_of, offload, status
+from tier_tests import bodies, loaded
 
 
 @test("tier-space.an-outage-that-fills-the-disk-discards-nothing", speed=Speed.LONG)

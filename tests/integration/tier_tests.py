@@ -18,14 +18,12 @@ from harness.mock_s3 import MockS3
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.terminal import Terminal
+from harness.tiered_sets import FAILURES, FILE_BYTES, SETTINGS, fill_files, log_of, offload, status
 from harness.tool import gantry
 from harness.wait import until
 from page import example
 from wire import remoting
 
-FILE_BYTES = 1 << 20
-SETTINGS = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000", "tierLocalTime=0", "tierRecoveryInterval=1")
-FAILURES = ("tiered storage has failed", "offloaded messages cannot be read", "writing a recovery point has failed")
 ALL_TIMES = {"beginTimestamp": "0", "endTimestamp": str(2**62)}
 
 
@@ -42,30 +40,6 @@ def tiered(context, place, *settings, members=1, variables=None):
 def topic_ext(name, queues=1):
     return {"topic": name, "defaultTopic": "TBW102", "readQueueNums": str(queues), "writeQueueNums": str(queues), "perm": "6",
             "topicFilterType": "SINGLE_TAG"}
-
-
-def status(broker, **fields):
-    with broker.connect() as client:
-        answer = client.call(290009, fields)
-    assert answer.code == 0, answer
-    return json.loads(answer.body)
-
-
-def log_of(broker):
-    return broker.request("GET", "/v1/node")[1]["log"]
-
-
-def fill_files(broker, files):
-    with broker.connect() as client:
-        for _ in range(3 * files):
-            assert client.call(310, send_ext("filler", 0), bytes(FILE_BYTES // 3 - 2000)).code == 0
-
-
-def offload(broker):
-    """Until everything that was sent so far is only in the bucket."""
-    end = log_of(broker)["end"]
-    fill_files(broker, 4)
-    until("the local log to be trimmed", lambda: log_of(broker)["begin"] >= end)
 
 
 def loaded(broker, count=3000, tag="m"):

@@ -8,8 +8,9 @@ from harness.broker import read_queue, send_ext
 from harness.diagnosis import Clinic
 from harness.group import Group
 from harness.runner import Speed, test
-from harness.tenants import Session, login, rules
+from harness.session import Session
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, UNKNOWN, Producer
+from harness.users import login, rules
 from harness.wait import until
 from wire import remoting
 

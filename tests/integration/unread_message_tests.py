@@ -6,7 +6,7 @@ import time
 
 from doctor_tests import started
 from harness.runner import test
-from harness.tenants import TAG, Session
+from harness.session import TAG, Session
 from harness.tool import gantry
 from incident_request_tests import push_consumer
 

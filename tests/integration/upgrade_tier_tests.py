@@ -4,10 +4,9 @@
 from harness.broker import check_acked
 from harness.rolling import RollingSet
 from harness.runner import Speed, test
-from harness.tiered_sets import PLACE, Site, recovery_point, uploads
+from harness.tiered_sets import PLACE, SETTINGS, Site, fill_files, log_of, recovery_point, uploads
 from harness.tool import gantry
 from harness.transactions import NO_CHECKS
-from tier_tests import SETTINGS, fill_files, log_of
 
 
 def offload_step(rolling, step, level=None):

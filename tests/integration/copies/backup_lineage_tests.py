@@ -4,16 +4,15 @@
 import json
 import shutil
 
-from backup_tests import NOBODY, back_up, filled, restored
 from harness import tiered_sets
 from harness.broker import check_acked
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.sites import two_sites
-from harness.tiered_sets import PLACE, recovery_point, trim_beyond, uploads
+from harness.stores import NOBODY, back_up, filled, restored
+from harness.tiered_sets import FAILURES, PLACE, SETTINGS, log_of, recovery_point, status, trim_beyond, uploads
 from harness.tool import gantry
 from harness.wait import until
-from tier_tests import FAILURES, SETTINGS, log_of, status
 
 TIERED = (*SETTINGS, f"tierPlace={PLACE}", "tierDeleteAfter=1")
 EXPIRING = ("mappedFileSizeCommitLog=1048576", "maxMessageSize=400000", "fileReservedTime=0")

@@ -3,11 +3,11 @@
 
 
 from acknowledged import Acknowledged
-from backup_tests import back_up, filled
 from harness.broker import BINARIES, check_acked
 from harness.rolling import earlier_binaries
 from harness.runner import Speed, test
 from harness.sites import Site
+from harness.stores import back_up, filled
 
 
 @test("upgrade.two-sites-and-their-backup", speed=Speed.LONG)

@@ -8,18 +8,16 @@ import shutil
 import socket
 import urllib.request
 
-from backup_tests import filled
 from harness import tiered_sets
 from harness.broker import check_acked, pull, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
-from harness.sites import Site, two_sites
-from harness.tiered_sets import PLACE, send, trim_beyond, uploads
+from harness.sites import Site, surplus_of, two_sites
+from harness.stores import filled
+from harness.tiered_sets import FAILURES, PLACE, SETTINGS, log_of, send, trim_beyond, uploads
 from harness.tool import gantry
 from harness.wait import until
-from standby_tests import surplus_of
-from tier_tests import FAILURES, SETTINGS, log_of
 from wire import remoting
 
 SMALL_FILES = ("mappedFileSizeCommitLog=1048576", "maxMessageSize=400000")

@@ -8,9 +8,10 @@ import time
 from harness.broker import BINARIES, create_topic, send_ext
 from harness.diagnosis import SEND, Clinic, Consumer
 from harness.runner import Speed, test
+from harness.session import Session
 from harness.steady_clients import grpc_client
-from harness.tenants import Session, login, rules
 from harness.tool import gantry
+from harness.users import login, rules
 from harness.wait import until
 from rpc.client import Client, ok
 from wire import remoting

@@ -5,8 +5,9 @@ from harness.broker import send_ext
 from harness.diagnosis import CREATE_TOPIC, SEND, Clinic, Consumer
 from harness.quotas import limit
 from harness.runner import test
-from harness.tenants import Session, login, rules
+from harness.session import Session
 from harness.transactions import COMMIT, NO_CHECKS, Producer
+from harness.users import login, rules
 from harness.wait import until
 
 

@@ -8,7 +8,8 @@ import time
 import request_codes as codes
 from harness.broker import free_port, send_ext
 from harness.namesrv import NameServer
-from harness.tenants import ADMIN, USERS, Session
+from harness.session import Session
+from harness.tenants import ADMIN, USERS
 from harness.tool import gantry
 from harness.wait import until
 from wire import remoting

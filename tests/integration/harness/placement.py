@@ -9,11 +9,12 @@ from harness.broker import free_port
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
-from harness.tenants import Session
+from harness.session import Session
 from harness.tool import gantry
 from harness.wait import until
 from wire import remoting
 
+READ, READ_WRITE = 4, 6
 # Every group without an offset would start at the end, as after much traffic.
 SETTINGS = ("flushConsumerOffsetInterval=100", "accessMessageInMemoryMaxRatio=0", "autoCreateTopicEnable=false")
 
@@ -107,3 +108,11 @@ class Sets:
 
     def status(self, topic):
         return self.api.objects[self.key(topic)].get("status", {})
+
+
+def commit(client, group, offset, topic="orders"):
+    client.must(15, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
+
+
+def offset_of(client, group, topic="orders"):
+    return client.call(14, consumerGroup=group, topic=topic, queueId=0).ext.get("offset")

@@ -8,8 +8,8 @@ import os
 import request_codes as codes
 from harness.broker import free_port, send_ext
 from harness.namesrv import NameServer
-from harness.request_rows import CLIENT
-from harness.tenants import ADMIN, USERS, Session
+from harness.session import CLIENT, Session
+from harness.tenants import ADMIN, USERS
 from harness.tool import gantry
 from harness.wait import until
 from rpc.admin import Admin

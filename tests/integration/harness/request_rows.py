@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """One row for each request code, gRPC method and HTTP route. permission_tests.py makes them as restricted users."""
 import collections
-import json
 import re
 import struct
-import time
 from pathlib import Path
 
-from harness.broker import pull_ext, send_ext
+from harness.broker import send_ext
+from harness.session import CLIENT, KEY, LITE, MESSAGE_ID, TAG
 from rpc.client import message, time_of
 
 ROOT = Path(__file__).resolve().parents[3]
-KEY, TAG, CLIENT, LITE, MESSAGE_ID = "order-17", "paid", "client@1", "one", "7F00000100000000000000000000AAAA"
 
 # A request names a topic and a group, and may refer to a stored record and a recall handle.
 Target = collections.namedtuple("Target", "topic group record handle")
@@ -23,15 +21,6 @@ OF_LITES = (200070, 200071, 200075, 200076, 200077, 200078, 200079, "SyncLiteSub
 
 def offset_id(record):
     return f"7F000001{record['port']:08X}{record['position']:016X}"
-
-
-def common_fields(target):
-    """Handlers ignore the fields that they do not know, so most rows share these."""
-    topic, group = target.topic, target.group
-    now = int(time.time() * 1000)
-    return {**pull_ext(topic, 0, 0), "consumerGroup": group, "group": group, "groupName": group, "compareGroup": group,
-            "parentTopic": topic, "producerGroup": "producers", "clientId": CLIENT, "timestamp": 0, "bornTime": now,
-            "pollTime": 0, "invisibleTime": 1, "initMode": 0, "maxMsgNum": 32}
 
 
 def broker_rows(target):
@@ -262,10 +251,6 @@ def console_rows(target):
                  "delete_rule", "change_topic"):
         changes[name] = {**changes[name], "confirm": next(iter(changes[name].values()))}
     return {name: (method, row) for method, rows in (("GET", reads), ("POST", changes)) for name, row in rows.items()}
-
-
-def encoded(body):
-    return b"" if body is None else body if isinstance(body, bytes) else json.dumps(body).encode()
 
 
 def found_in(pattern, *globs):

@@ -8,10 +8,11 @@ import time
 from authority import Authority, served
 from wire import remoting
 
-from harness.broker import free_port
+from harness.broker import StartError, free_port
 from harness.group import Group
 from harness.link import Link
 from harness.namesrv import NameServer
+from harness.tool import gantry
 from harness.wait import until
 
 LINK = ("link", "link-password")
@@ -141,3 +142,28 @@ def two_sites(context, *settings, sets=("broker-a",), linked=False, user=None, *
     east.await_state("primary")
     west.await_copy_of(east)
     return east, west
+
+
+def surplus_of(site):
+    (name,), data = site.wait("the surplus", lambda: site.status().get("surplusFiles")), b""
+    with site.front().connect() as client:
+        assert client.call(READ_SURPLUS, {"file": "../raft/hardstate", "offset": "0"}).code != 0
+        while piece := client.call(READ_SURPLUS, {"file": name, "offset": str(len(data))}).body:
+            data += piece
+    return [record["body"] for record in remoting.decode_records(data) if record["topic"] == "T"]
+
+
+def start_error(broker):
+    try:
+        broker.start()
+    except StartError as error:
+        return error.output
+    raise AssertionError("the broker has started")
+
+
+def at(site, *words, **options):
+    return gantry(site.names.address, *words, **options)
+
+
+def result(site, *words, **options):
+    return json.loads(at(site, "--json", *words, **options).stdout)

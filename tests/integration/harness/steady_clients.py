@@ -11,6 +11,8 @@ from harness.wait import until
 from rpc.agent import Agent
 
 LANGUAGES = ("java5", "java4", "go")
+RETRY_SOON = {"type": "CUSTOMIZED", "customizedRetryPolicy": {"next": [1000]}}
+TOPICS = {"Plain": "NORMAL", "Timed": "DELAY", "Halves": "TRANSACTION"}
 
 
 def command_of(language, home):

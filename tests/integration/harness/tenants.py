@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A secured broker with restricted users, and with marked messages of forbidden topics in every place that can hold one."""
 import json
-import queue
-import threading
 import time
 
-from harness.broker import free_port, send_ext
+from harness.broker import free_port
 from harness.namesrv import NameServer
-from harness.request_rows import CLIENT, KEY, LITE, MESSAGE_ID, TAG, Target, common_fields, encoded
-from harness.wait import until
+from harness.session import CLIENT, LITE, Session
+from harness.users import login, rules
 from wire import remoting
 
 MARKER = "TOP-SECRET"
@@ -20,11 +18,6 @@ FORBIDDEN = (SECRET, "chat-secret", "%LMQ%closed")
 # The group "shared" has failed to consume a forbidden message.
 HOLDERS = ("SCHEDULE_TOPIC_XXXX", "rmq_sys_wheel_timer", "RMQ_SYS_TRANS_HALF_TOPIC", "%RETRY%shared", "%DLQ%shared", "%LMQ%open")
 
-
-def rules(decision, actions, *resources):
-    return [{"resource": resource, "actions": actions.split(), "decision": decision} for resource in resources]
-
-
 _CLUSTER = rules("Allow", "Get", "Cluster:DefaultCluster") + rules("Allow", "All", "Cluster:proxy.admin.*")
 RULES = {
     "narrow": _CLUSTER
@@ -34,59 +27,6 @@ RULES = {
     + rules("Allow", "All", "Topic:*", "Group:*")
     + rules("Deny", "All", "Group:theirs*", *(f"Topic:{topic}" for topic in FORBIDDEN)),
 }
-
-
-def login(name):
-    return name, f"password-of-{name}"
-
-
-class Session:
-    """A remoting connection that agrees to every request of the broker, and keeps all that it receives."""
-
-    def __init__(self, address, user):
-        self.connection = remoting.Connection(address, 3600, user)
-        self.responses, self.received = queue.SimpleQueue(), []
-        threading.Thread(target=self._read, daemon=True).start()
-
-    def _read(self):
-        try:
-            while frame := self.connection.read_frame():
-                self.received.append((frame.header, frame.body))
-                if frame.is_response:
-                    self.responses.put(frame)
-                elif not frame.header["flag"] & 2:
-                    self.connection.send_bytes(remoting.encode_json(0, {}, b"{}", frame.header["opaque"], flag=1))
-        except (OSError, EOFError):
-            pass  # the test is over
-
-    def call(self, code, body=None, **fields):
-        self.connection.request(code, {name: str(value) for name, value in fields.items()}, encoded(body))
-        return self.responses.get(timeout=60)
-
-    def must(self, code, body=None, **fields):
-        response = self.call(code, body, **fields)
-        assert response.code == 0, (code, fields, response)
-        return response
-
-    def ask(self, code, topic, group="TOOLS_CONSUMER", **fields):
-        return self.call(code, **{**common_fields(Target(topic, group, None, None)), **fields})
-
-    def read(self, topic):
-        return remoting.decode_records(self.ask(11, topic).body)
-
-    def bodies(self, topic):
-        return [record["body"].decode() for record in self.read(topic)]
-
-    def send(self, topic, text, **properties):
-        properties = {"KEYS": f"{KEY} {text}", "TAGS": TAG, "UNIQ_KEY": MESSAGE_ID, **properties}
-        return self.must(310, text.encode(), **send_ext(topic, 0, remoting.properties_text(properties))).ext
-
-    def create_topic(self, topic, attributes=""):
-        self.must(17, topic=topic, readQueueNums=1, writeQueueNums=1, perm=6, topicFilterType="SINGLE_TAG", attributes=attributes)
-
-    def create_user(self, name, entries):
-        until(f"the user {name}", lambda: self.call(3001, {"password": login(name)[1]}, username=name).code == 0)
-        self.must(3006, {"policies": [{"entries": entries}]}, subject=f"User:{name}")
 
 
 class Tenants:

@@ -9,8 +9,10 @@ from harness.group import Group
 from harness.mock_s3 import MockS3
 from harness.tool import gantry
 from harness.wait import until
-from tier_tests import FAILURES, FILE_BYTES, SETTINGS, log_of, status
 
+FILE_BYTES = 1 << 20
+SETTINGS = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000", "tierLocalTime=0", "tierRecoveryInterval=1")
+FAILURES = ("tiered storage has failed", "offloaded messages cannot be read", "writing a recovery point has failed")
 PLACE = "s3://mq/tier"
 HALF = "TRAN_MSG\1true\2PGROUP\1it_producer\2"
 
@@ -68,6 +70,30 @@ def send(client, topic, body, properties=""):
 def end_transaction(client, half, outcome=8):
     return client.call(37, {"producerGroup": "it_producer", "tranStateTableOffset": half["queueOffset"], "msgId": "any",
                             "commitOrRollback": str(outcome), "commitLogOffset": str(int(half["msgId"][-16:], 16))}).code
+
+
+def status(broker, **fields):
+    with broker.connect() as client:
+        answer = client.call(290009, fields)
+    assert answer.code == 0, answer
+    return json.loads(answer.body)
+
+
+def log_of(broker):
+    return broker.request("GET", "/v1/node")[1]["log"]
+
+
+def fill_files(broker, files):
+    with broker.connect() as client:
+        for _ in range(3 * files):
+            assert client.call(310, send_ext("filler", 0), bytes(FILE_BYTES // 3 - 2000)).code == 0
+
+
+def offload(broker):
+    """Until everything that was sent so far is only in the bucket."""
+    end = log_of(broker)["end"]
+    fill_files(broker, 4)
+    until("the local log to be trimmed", lambda: log_of(broker)["begin"] >= end)
 
 
 def uploads(broker, seconds=60):

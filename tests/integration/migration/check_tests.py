@@ -7,7 +7,7 @@ import re
 import request_codes
 from harness.broker import create_topic, free_port
 from harness.runner import Speed, test
-from harness.tenants import Session
+from harness.session import Session
 from harness.terminal import Terminal
 from harness.tool import gantry
 from harness.wait import until

@@ -13,8 +13,9 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, RefusedError, Stage, accepted
 from harness.runner import test
-from harness.tenants import ADMIN, login, rules
+from harness.tenants import ADMIN
 from harness.tool import gantry
+from harness.users import login, rules
 from harness.wait import until
 from rpc.admin import Admin
 from rpc.client import SERVICE, time_of

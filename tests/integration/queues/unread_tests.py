@@ -10,7 +10,8 @@ from harness.disk import SmallDisk
 from harness.group import Group, restart_days_later
 from harness.queue_kinds import FILE_BYTES, Queue, Stage
 from harness.runner import Speed, test
-from harness.tenants import ADMIN, Session
+from harness.session import Session
+from harness.tenants import ADMIN
 from harness.transactions import COMMIT, Producer
 from harness.wait import until
 from wire import remoting
