@@ -3,24 +3,23 @@
 
 Their log does not record the end of a queue whose messages retention has deleted.
 """
-import json
 import shutil
 
-import request_codes
-from harness.broker import BINARIES, read_queue, send_ext
+from harness.broker import BINARIES, read_queue
 from harness.group import Group
 from harness.rolling import earlier_binaries
 from harness.runner import Speed, test
+from harness.session import Session
+from harness.stores import delete_old_files
 
 SMALL_FILES = ("mappedFileSizeCommitLog=65536", "maxMessageSize=16384")
 COUNT = 20
 
 
-def send(broker, topic, queue, body):
-    with broker.connect() as client:
-        answer = client.call(310, send_ext(topic, queue), body)
-    assert answer.code == 0, answer
-    return int(answer.ext["queueOffset"])
+def next_offset(broker, queue):
+    """The offset that a new message gets in this queue of `idle`."""
+    with Session(broker.address) as client:
+        return int(client.send_bytes("idle", b"new", queue=queue)["queueOffset"])
 
 
 def empty_the_queues(group, offsets):
@@ -28,23 +27,17 @@ def empty_the_queues(group, offsets):
     broker = group.leader()
     broker.create_topic("idle", 3)
     broker.create_topic("filler", 1)
-    for number in range(3 * COUNT):
-        send(broker, "idle", number % 3, b"old")
-    with broker.connect() as client:
+    with Session(broker.address) as client:
+        for number in range(3 * COUNT):
+            client.send_bytes("idle", b"old", queue=number % 3)
         for (name, queue), offset in offsets.items():
-            config = json.dumps({"groupName": name}).encode()
-            assert client.call(request_codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, body=config).code == 0
-            fields = {"consumerGroup": name, "topic": "idle", "queueId": str(queue)}
-            assert client.call(request_codes.UPDATE_CONSUMER_OFFSET, fields | {"commitOffset": str(offset)}).code == 0
+            client.create_group(name)
+            client.commit_offset("idle", name, offset, queue)
         for _ in range(20):
-            send(broker, "filler", 0, bytes(8000))
-        assert client.call(request_codes.UPDATE_BROKER_CONFIG, body=b"fileReservedTime=0").code == 0
-
-        def is_trimmed():
-            assert client.call(request_codes.DELETE_EXPIRED_COMMITLOG).code == 0
-            return group.node(broker)["log"]["begin"] > 0
-        group.until("retention", is_trimmed)
-        assert client.call(request_codes.UPDATE_BROKER_CONFIG, body=b"fileReservedTime=72").code == 0
+            client.send_bytes("filler", bytes(8000))
+        client.configure("fileReservedTime=0")
+        delete_old_files(group, broker)
+        client.configure("fileReservedTime=72")
 
 
 def of_the_first_release(context):
@@ -75,11 +68,11 @@ def joined_later(context):
     for member in late:  # neither has ever had a message of those queues
         member.start()
     leader = group.leader()
-    assert send(leader, "idle", 0, b"new") == COUNT
+    assert next_offset(leader, 0) == COUNT
     first.start()
     (other,) = (member for member in late if member is not leader)
     group.lead(other)
-    assert send(other, "idle", 1, b"new") == COUNT
+    assert next_offset(other, 1) == COUNT
     group.converge()
     for member in group.members:
         assert [read_queue(member, "idle", queue) for queue in (0, 1)] == [{COUNT: b"new"}] * 2, member.address
@@ -96,7 +89,7 @@ def rebuilt(context):
     (broker.store / "raft/checkpoint").unlink()
     broker.binaries = BINARIES
     broker.start()
-    assert [send(broker, "idle", queue, b"new") for queue in range(3)] == [COUNT, 5, 0]
+    assert [next_offset(broker, queue) for queue in range(3)] == [COUNT, 5, 0]
 
 
 @test("first-release.a-rolling-upgrade-is-refused-and-its-remedy-works", speed=Speed.LONG)
@@ -112,12 +105,14 @@ def refused(context):
     remedy = "stop all members of the broker set, and start them with this release"
     group.until("the remedy in both logs", lambda: remedy in upgraded.log_text() and remedy in leader.log_text())
     assert group.readiness(upgraded)[0] == 503
-    send(leader, "kept", 0, b"meanwhile")
+    with Session(leader.address) as client:
+        client.send_bytes("kept", b"meanwhile")
     for member in group.members:
         member.kill()
         member.binaries = BINARIES
     group.start()
-    send(group.leader(), "kept", 0, b"afterwards")
+    with Session(group.leader().address) as client:
+        client.send_bytes("kept", b"afterwards")
     group.converge()
     for member in group.members:
         assert read_queue(member, "kept", 0) == {0: b"meanwhile", 1: b"afterwards"}, member.address

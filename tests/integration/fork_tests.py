@@ -6,8 +6,8 @@ import shutil
 import time
 
 import recover_tests
-import request_codes as codes
 from harness.broker import create_topic
+from harness.codes import Request
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import test
@@ -202,7 +202,7 @@ def recreated(context):
 
 def recreate(broker, topic):
     client = Client(broker)
-    done(client.call(codes.DELETE_TOPIC_IN_BROKER, {"topic": topic}))
+    done(client.call(Request.DELETE_TOPIC_IN_BROKER, {"topic": topic}))
     create_topic(client.connection, topic, 1)
 
 
@@ -212,7 +212,7 @@ def purged(context):
     consumed(broker, [consumer], "old")
     recreate(broker, "T")
     send(broker, "T", "purged", 3)
-    done(client.call(codes.PURGE_TOPIC, {"topic": "T"}))
+    done(client.call(Request.GANTRY_PURGE_TOPIC, {"topic": "T"}))
     sent = send(broker, "T", "new", 15)
     assert refuses_commit(client, "billing", "T", consumer.offset)
     assert consumer.read(broker) == sent

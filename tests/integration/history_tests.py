@@ -5,14 +5,16 @@ import json
 import time
 
 from harness.broker import send_ext
+from harness.codes import Response
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, Stage
 from harness.runner import test
 from harness.session import Session
 from harness.tenants import ADMIN, OWN, SECRET, Tenants
-from harness.tiered_sets import FILE_BYTES, Site, end_transaction, log_of, uploads
+from harness.tiered_sets import FILE_BYTES, Site, log_of, uploads
 from harness.tool import gantry
+from harness.transactions import ROLLBACK
 from harness.users import login, rules
 from harness.wait import until
 from quota_tests import with_names
@@ -155,8 +157,9 @@ def staged(context):
     client.put("due-level", DELAY="1")
     client.must(370, topic="T", recallHandle=client.put("recalled", TIMER_DELAY_SEC="3600")["recallHandle"])
     halves = {key: client.put(key, TRAN_MSG="true", PGROUP="it_producer") for key in ("open", "yes", "no")}
-    with broker.connect() as connection:
-        assert end_transaction(connection, halves["yes"]) == end_transaction(connection, halves["no"], 12) == 0
+    with Session(broker.address) as producer:
+        assert producer.try_end_transaction(halves["yes"]).code == Response.SUCCESS
+        assert producer.try_end_transaction(halves["no"], ROLLBACK).code == Response.SUCCESS
     expected = {"level": "delayed", "timer": "delayed", "recalled": "recalled", "open": "open transaction", "no": "rolled back"}
     for key, state in expected.items():
         assert client.states(key) == {"": state}, key
@@ -389,10 +392,10 @@ def pages(context):
         client = Client(broker)
         for topic in ("T", "U"):
             client.create_topic(topic)
-        with broker.connect() as connection:
+        with Session(broker.address) as producer:
             for number in range(23):
                 half = client.put("same", "TU"[number % 2], UNIQ_KEY=f"{name}{number}", TRAN_MSG="true", PGROUP="it_producer")
-                assert end_transaction(connection, half) == 0
+                assert producer.try_end_transaction(half).code == Response.SUCCESS
     until(
         "both sets",
         lambda: all(name in gantry(names.address, "topic", "describe", "T", status=None).stdout for name in ("one", "two")),

@@ -2,8 +2,8 @@
 """The offset guard judges each consumer of a group by what that consumer was given."""
 import json
 
-import request_codes as codes
 from fork_tests import SETTINGS, Consumer, consumed, recreate, refuses_commit, restored, send
+from harness.codes import Request
 from harness.group import Group
 from harness.runner import Speed, test
 from waiting_tests import Client, done, started
@@ -152,7 +152,7 @@ def broadcasting(context):
     send(broker, "T", "again", 15)
     assert all(restarts(client) for client in clients)
 
-    done(admin.call(codes.DELETE_TOPIC_IN_BROKER, {"topic": "T"}))
+    done(admin.call(Request.DELETE_TOPIC_IN_BROKER, {"topic": "T"}))
     broker.stop()
     broker.start()
     send(broker, "T", "newer", 15)

@@ -9,9 +9,10 @@ import urllib.request
 
 from harness import console
 from harness import request_rows as rows
+from harness.codes import Request, Response
 from harness.request_rows import Target
 from harness.runner import test
-from harness.session import CLIENT, KEY, LITE, MESSAGE_ID, Session, common_fields
+from harness.session import CLIENT, KEY, LITE, MESSAGE_ID, Session, common_fields, position_of
 from harness.tenants import ADMIN, FORBIDDEN, HOLDERS, MARKER, OWN, RULES, SECRET, Tenants
 from harness.transactions import Producer
 from harness.users import login, rules
@@ -19,9 +20,6 @@ from harness.wait import until
 from rpc import http2
 from rpc.admin import Admin
 from rpc.client import SERVICE, Client, status
-from wire import remoting
-
-REFUSED = 16
 
 
 class Sweep:
@@ -72,7 +70,7 @@ def sweep_remoting(sweep):
     names = Session(tenants.names.address, login("wide"))
     for code in rows.NAMESRV_READS + rows.NAMESRV_CHANGES:
         response = names.call(code, topic=SECRET, brokerName="broker-a", cluster="DefaultCluster", clusterName="DefaultCluster")
-        if (response.code == REFUSED) != (code in rows.NAMESRV_CHANGES):
+        if (response.code == Response.NO_PERMISSION) != (code in rows.NAMESRV_CHANGES):
             sweep.faults[code] = f"the NameServer responds with {response.code}"
     assert MARKER not in str(names.received)
     for index, row in enumerate(rows.broker_rows(sweep.forbidden)):
@@ -83,9 +81,9 @@ def sweep_remoting(sweep):
 def sweep_grpc(sweep):
     tenants = sweep.tenants
     for session in tenants.users.values():  # so that VerifyMessage has a receiver
-        session.must(34, {"clientID": CLIENT, "consumerDataSet": [{"groupName": "own"}]})
+        session.heartbeat(consumers=["own"])
     for topic in ("%DLQ%shared", "%RETRY%shared"):  # a new gRPC consumer would start at the end
-        tenants.admin.must(15, consumerGroup="own", topic=topic, queueId=0, commitOffset=0)
+        tenants.admin.commit_offset(topic, "own", 0)
     admins = {user: Admin(tenants.grpc_admin, login(user)) for user in RULES}
     for method in rows.admin_rows(sweep.forbidden):
         def call(user, fields, _, name=method):
@@ -145,11 +143,11 @@ def rows_are_valid(context):
     records = tenants.records[OWN]
     plain = Target(OWN, "own", records[0], tenants.handles[OWN])
     special = dict.fromkeys(rows.OF_LITES, plain._replace(topic="chat-own", group="own-chat"))
-    special[37] = plain._replace(record=next(record for record in records if "HALF" in record["topic"]))
-    special[513] = plain._replace(topic="static")
+    special[Request.END_TRANSACTION] = plain._replace(record=next(record for record in records if "HALF" in record["topic"]))
+    special[Request.UPDATE_AND_CREATE_STATIC_TOPIC] = plain._replace(topic="static")
     half = tenants.admin.send(OWN, "of a gRPC producer", TRAN_MSG="true", PGROUP=OWN)
     special["EndTransaction"] = plain._replace(
-        record={**records[0], "position": int(half["msgId"][16:], 16), "queueOffset": half["queueOffset"]}
+        record={**records[0], "position": position_of(half), "queueOffset": half["queueOffset"]}
     )
     wrong = {}
     with contextlib.closing(Client(tenants.grpc, ADMIN)) as client:
@@ -174,22 +172,22 @@ def outside(context):
     admin, wide = tenants.admin, tenants.users["wide"]
     for place in HOLDERS:
         assert set(wide.bodies(place)) == {"harmless"}, place
-        for code in (11, 200050):  # the group loses nothing to a member that lacks the permission
-            assert wide.ask(code, place, "own", invisibleTime=3600_000).code == REFUSED, (code, place)
-        until("the message", lambda p=place: MARKER.encode() in admin.ask(200050, p, "own").body)
+        for code in (Request.PULL_MESSAGE, Request.POP_MESSAGE):  # the group loses nothing to a member that lacks the permission
+            assert wide.ask(code, place, "own", invisibleTime=3600_000).code == Response.NO_PERMISSION, (code, place)
+        until("the message", lambda p=place: MARKER.encode() in admin.try_pop(p, "own").body)
     admin.create_user("named", rules("Allow", "Sub", "Topic:%DLQ%shared", "Topic:%LMQ%*", "Group:shared"))
     named = Session(tenants.broker.address, login("named"))
     for place in HOLDERS[3:]:
-        assert MARKER.encode() in named.ask(11, place, "shared").body, place
-    assert wide.ask(11, f"%RETRY%shared+{SECRET}", "shared").code == REFUSED
-    assert wide.ask(208, "", "shared", topicList=f"{OWN}; {SECRET}").code == REFUSED
+        assert MARKER.encode() in named.try_pull(place, "shared").body, place
+    assert wide.try_pull(f"%RETRY%shared+{SECRET}", "shared").code == Response.NO_PERMISSION
+    assert wide.ask(Request.GET_CONSUME_STATS, "", "shared", topicList=f"{OWN}; {SECRET}").code == Response.NO_PERMISSION
 
 
 @test("permissions.given-up-transactions")
 def given_up(context):
     tenants = Tenants(context, "transactionTimeOut=1", "transactionCheckInterval=100", "transactionCheckMax=1")
     wide, place = tenants.users["wide"], "TRANS_CHECK_MAX_TIME_TOPIC"
-    wide.must(34, {"clientID": CLIENT, "producerDataSet": [{"groupName": "producers"}]})
+    wide.heartbeat(producers=["producers"])
     with Producer(tenants.broker.address, "producers", user=ADMIN) as producer:
         producer.let_discard(tenants.broker, 2)
     assert len(tenants.admin.read(place)) == 2
@@ -201,20 +199,19 @@ def crowded_key(context):
     tenants = Tenants(context)
     for _ in range(10):
         tenants.admin.send(SECRET, MARKER)
-    found = tenants.users["narrow"].must(12, topic=OWN, key=KEY, maxNum=2, beginTimestamp=0, endTimestamp=1 << 60)
-    assert [record["body"] for record in remoting.decode_records(found.body)] == [b"harmless"] * 2
+    assert tenants.users["narrow"].find_by_key(OWN, KEY, 2) == [b"harmless"] * 2
 
 
 @test("permissions.a-rebound-group-leaves-its-lite-topics")
 def rebound(context):
     tenants = Tenants(context)
     admin, narrow = tenants.admin, tenants.users["narrow"]
-    admin.must(200, {"groupName": "moving", "attributes": {"+lite.bind.topic": "chat-secret"}})
-    admin.must(200071, {"subscriptionSet": [
+    admin.create_group("moving", attributes={"+lite.bind.topic": "chat-secret"})
+    admin.must(Request.LITE_SUBSCRIPTION_CTL, {"subscriptionSet": [
         {"action": "PARTIAL_ADD", "clientId": CLIENT, "group": "moving", "topic": "chat-secret", "liteTopicSet": [LITE]}]})
-    narrow.must(200, {"groupName": "moving", "attributes": {"+lite.bind.topic": "chat-own"}})
+    narrow.create_group("moving", attributes={"+lite.bind.topic": "chat-own"})
     admin.send("chat-secret", MARKER, **{"__LITE_TOPIC": LITE})
-    assert MARKER.encode() not in narrow.ask(200070, "chat-own", "moving").body
+    assert MARKER.encode() not in narrow.ask(Request.POP_LITE_MESSAGE, "chat-own", "moving").body
 
 
 @test("permissions.a-recall-stays-in-its-topic")
@@ -223,7 +220,7 @@ def recall(context):
     admin, narrow = tenants.admin, tenants.users["narrow"]
     due = {"TIMER_DELIVER_MS": str(int(time.time() + 5) * 1000)}
     admin.send(SECRET, "kept", **due)
-    narrow.must(370, topic=OWN, recallHandle=narrow.send(OWN, "recalled", **due)["recallHandle"])
+    narrow.recall(OWN, narrow.send(OWN, "recalled", **due))
     narrow.send(OWN, "recalled", UNIQ_KEY="OLD", **due)
     for key in (MESSAGE_ID, f"{SECRET}+{MESSAGE_ID}", f"{OWN}+OLD"):  # RocketMQ before 5.5 stores the topic with the key
         narrow.send(OWN, "recall", TIMER_DEL_UNIQKEY=key, REAL_TOPIC=SECRET, **due)
@@ -237,8 +234,13 @@ def without_authorization(context):
     tenants = Tenants(context, "authorizationEnabled=false")
     plain, target = tenants.users["narrow"], Sweep(tenants).forbidden
     for setting in (b"authenticationEnabled=false", b"anonymousAllowed=true", b"authenticationWhitelist=3005", b"namesrvAddr="):
-        assert plain.call(25, setting).code == REFUSED, setting
+        assert plain.call(Request.UPDATE_BROKER_CONFIG, setting).code == Response.NO_PERMISSION, setting
     refused = {row.code for row in rows.broker_rows(target) if "not a super user" in (call_row(plain, row, target).remark or "")}
-    assert refused == {3001, 3002, 3003, 3006, 3007, 3008,
-                       290001, 290003, 290004, 290005, 290010, 290011, 290013, 290015, 290018, 290026, 290027}, refused
+    assert refused == {
+        Request.AUTH_CREATE_USER, Request.AUTH_UPDATE_USER, Request.AUTH_DELETE_USER, Request.AUTH_CREATE_ACL,
+        Request.AUTH_UPDATE_ACL, Request.AUTH_DELETE_ACL, Request.GANTRY_GRPC_CALL, Request.GANTRY_READ_LOG,
+        Request.GANTRY_READ_STATE, Request.GANTRY_ASK_MEMBER, Request.GANTRY_DROP_SEGMENT, Request.GANTRY_SET_QUOTA,
+        Request.GANTRY_SKIP_CORRUPT, Request.GANTRY_REPORT_HISTORY, Request.GANTRY_READ_SEGMENT, Request.GANTRY_CHANGE_SITE,
+        Request.GANTRY_READ_SURPLUS,
+    }, refused
     assert ADMIN[1] not in str(plain.received)

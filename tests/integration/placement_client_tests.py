@@ -5,7 +5,7 @@ import queue
 import subprocess
 import time
 
-from harness.placement import Sets
+from harness.placement import READ, READ_WRITE, Sets
 from harness.runner import Speed, test
 from harness.steady_clients import RETRY_SOON, TOPICS, grpc_client
 from harness.tool import command
@@ -46,10 +46,10 @@ def moved(context):
     stopped = [Ledger(agent, "Plain", f"stopped-{name}", latest=1) for name, agent in agents.items()]
     a = sets["a"]
     for ledger in running + stopped:
-        a.must(200, {"groupName": ledger.group, "groupRetryPolicy": RETRY_SOON})
+        a.create_group(ledger.group, groupRetryPolicy=RETRY_SOON)
     for ledger in stopped:
         for queue_id in range(2):
-            a.must(15, consumerGroup=ledger.group, topic="Plain", queueId=queue_id, commitOffset=0)
+            a.commit_offset("Plain", ledger.group, 0, queue_id)
     for ledger in running:
         ledger.start()
 
@@ -81,11 +81,11 @@ def moved(context):
         time.sleep(2)
         # Plain keeps waiting for the stopped groups, which start long after the new set has opened.
         if stopped[0].job is None and moves[1].poll() is not None:
-            assert sets.route("Plain") == {"a": 4, "b": 6}
+            assert sets.route("Plain") == {"a": READ, "b": READ_WRITE}
             for ledger in stopped:
                 ledger.start()
     assert [move.returncode for move in moves] == [0] * len(moves)
-    assert [sets.route(topic) for topic in TOPICS] == [{"a": 0, "b": 6}] * len(TOPICS)
+    assert [sets.route(topic) for topic in TOPICS] == [{"a": 0, "b": READ_WRITE}] * len(TOPICS)
     for agent in agents.values():
         send_of_every_kind(agent)
     for ledger in running + stopped:
@@ -101,6 +101,6 @@ def without_a_pause(context):
     words = ("topic", "place", "orders", "--brokers", "b", "--settle", 6)  # the broker caches a route for 5 s
     context.processes.append(subprocess.Popen(command(sets.names.address, *words), stdout=subprocess.DEVNULL))
     b = sets["b"]
-    while b.must(30, topic="orders", queueId=0).ext["offset"] == "0":
+    while b.max_offset("orders") == 0:
         assert context.processes[-1].poll() is None
         agent.send("orders", "steady")  # raises if the client reports an error

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from libraries import yaml
-from harness.placement import READ, READ_WRITE, Sets, commit, offset_of
+from harness.placement import READ, READ_WRITE, Sets
 from harness.runner import Speed, test
 from harness.wait import until
 from page import example
@@ -21,10 +21,10 @@ def open_on(names):
 def use(sets, name, topic):
     """One message, which the stopped group `billing` has consumed."""
     client = sets[name]
-    client.must(200, {"groupName": "billing"})
+    client.create_group("billing")
     client.send(topic, "first")
-    commit(client, "billing", 1, topic)
-    until("the offset to be in the log", lambda: f"{topic}@billing".encode() in client.must(43).body)
+    client.commit_offset(topic, "billing", 1)
+    until("the offset to be in the log", lambda: f"{topic}@billing" in client.logged_offsets())
     return client
 
 
@@ -76,21 +76,20 @@ def new_set(context):
     sets.tool("topic", "create", "on-one", "--broker", "a")
     use(sets, "b", "by-hand")
     a = use(sets, "a", "plain")
-    lock = {"consumerGroup": "billing", "clientId": "c", "mqSet": [{"topic": "locked", "brokerName": "a", "queueId": 0}]}
-    a.must(41, lock)
+    a.lock_queue("locked", "billing", broker="a")
     sets.wait_until_equipped("ab")
 
     sets.add("c")
     sets.start_operator("abc")
     until("the topics to join", lambda: sets.route("plain").get("c") == sets.route("by-hand").get("c") == READ)
     until("the lock to be noticed", lambda: "billing consumes it in order" in sets.status("locked").get("fixedBecause", ""))
-    a.must(42, lock)  # the consumer restarts
+    a.unlock_queue("locked", "billing", broker="a")  # the consumer restarts
     sets.start_operator("abc")
     until("the topics to open", lambda: sets.route("plain") == sets.route("by-hand") == open_on("abc"), STEP_SECONDS)
     c = sets["c"]
     for topic in ("plain", "by-hand"):
         c.send(topic, "while billing is stopped")
-        assert offset_of(c, "billing", topic) == "0"
+        assert c.committed_offset(topic, "billing") == 0
     for topic in specs:
         sets.wait(topic)
     assert [sets.route(topic) for topic in ("fifo", "locked", "placed", "fifo-by-hand")] == [open_on("ab")] * 4
@@ -117,9 +116,9 @@ def killed(context):
     kill_when({"a": READ_WRITE, "b": READ}, "b")
     kill_when({"a": READ, "b": READ_WRITE}, "a")
     sets["b"].send("orders", "while billing is stopped")
-    assert offset_of(sets["b"], "billing") == "0"
+    assert sets["b"].committed_offset("orders", "billing") == 0
     until("the group to be named", lambda: "billing has not consumed 1" in sets.wait("orders", "Moving"), STEP_SECONDS)
-    commit(sets["a"], "billing", 2)
+    sets["a"].commit_offset("orders", "billing", 2)
     kill_when({"a": 0, "b": READ_WRITE}, "a")
     sets.wait("orders")
     assert sets.status("orders")["brokerSets"] == ["b"]
@@ -143,7 +142,7 @@ def removed(context):
     until("it to be used up", lambda: sets.status("fifo").get("reorderedGeneration"))
     sets.api.put(("statefulsets", sets.api.NAMESPACE, "mq-b"), {})
     a = sets["a"]
-    a.must(25, b"maxMessageSize=4096")  # so that it cannot stand in yet
+    a.configure("maxMessageSize=4096")  # so that it cannot stand in yet
     sets.start_operator("a", "leavingBrokers=b=mq-b")
     until("b to be kept open", lambda: "open until topic free has its replacement" in sets.condition("ScaleInBlocked"), 60)
     assert sets.route("free") == open_on("b")
@@ -151,7 +150,7 @@ def removed(context):
     assert "name the sets in spec.brokerSets" in sets.wait("fifo", "Refused")
     assert "FIFO. Broker set b is being removed" in sets.wait("keyed", "Refused")
 
-    a.must(25, b"maxMessageSize=4194304")
+    a.configure("maxMessageSize=4194304")
 
     def is_closed():
         assert READ_WRITE in sets.route("free").values()
@@ -160,7 +159,7 @@ def removed(context):
     until("b to close", is_closed, 60)
     assert sets.route("free") == {"a": READ_WRITE, "b": READ}
     a.send("free", "while billing is stopped")
-    assert offset_of(a, "billing", "free") == "0"
+    assert a.committed_offset("free", "billing") == 0
     assert sets.route("fifo") == sets.route("named") == {"b": READ}
     sets.wait("plain")
     sets.confirm("keyed")
@@ -184,8 +183,8 @@ def scale(context):
     a = sets["a"]
     for number, topic in enumerate(topics):
         if number < 200:
-            a.must(200, {"groupName": f"g{number}"})
-        commit(a, f"g{number % 200}", 0, topic)
+            a.create_group(f"g{number}")
+        a.commit_offset(topic, f"g{number % 200}", 0)
     sets.wait_until_equipped("abcde")
     sets.add("f")
     began = time.monotonic()
@@ -196,7 +195,7 @@ def scale(context):
             time.sleep(0.5)
     peak = re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{sets.operator.process.pid}/status").read_text())
     print(f"the new set is open after {time.monotonic() - began:.0f} s; the operator's peak is {int(peak[1]) // 1024} MiB")
-    assert len(sets["f"].must(43).body.split(b"@g")) == len(topics) + 1
+    assert sum("@g" in name for name in sets["f"].logged_offsets()) == len(topics)
 
 
 @test("placement-operator.a-set-that-rejects-messages-is-not-ready", speed=Speed.LONG)

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """`gantry topic place` moves a topic between broker sets, and strands no message."""
 
-import json
 import re
 import time
 
-import request_codes as codes
-from harness.placement import READ, READ_WRITE, Sets, commit, offset_of
+from harness.codes import Request, Response
+from harness.placement import READ, READ_WRITE, Sets
 from harness.runner import Speed, test
 from harness.session import Session
 from harness.tenants import ADMIN, USERS
@@ -15,7 +14,6 @@ from harness.transactions import COMMIT, NO_CHECKS, Producer
 from harness.users import login, rules
 from harness.wait import until
 from page import example, missing_lines
-from wire import remoting
 from wire.framework import heartbeat_body
 
 
@@ -25,10 +23,10 @@ def orders_on_a(context, *settings, **options):
     create = ("topic", "create", "orders", "--queues", 2, "--broker", "a")
     until("the first user", lambda: sets.tool(*create, status=None).returncode == 0)
     a = sets["a"]
-    a.must(200, {"groupName": "billing"})
+    a.create_group("billing")
     a.send("orders", "first")
-    commit(a, "billing", 1)
-    until("the offset to be in the log", lambda: b"orders@billing" in a.must(43).body)
+    a.commit_offset("orders", "billing", 1)
+    until("the offset to be in the log", lambda: "orders@billing" in a.logged_offsets())
     return sets, a
 
 
@@ -36,10 +34,11 @@ def orders_on_a(context, *settings, **options):
 def joining(context):
     sets, a = orders_on_a(context, *USERS, "authorizationEnabled=true", user=ADMIN)
     a.create_user("shop", rules("Allow", "All", "Topic:orders", "Group:*"))
-    a.must(200, {"groupName": "banned", "retryMaxTimes": 3})
-    a.must(353, group="banned", topic="orders", readable="false")
-    a.must(401, {"topic": "orders", "consumerGroup": "billing", "mode": "POP", "popShareQueueNum": 0})
-    a.must(290011, {"kind": "topic", "name": "orders", "limits": {"sendRate": 1000}})
+    a.create_group("banned", retryMaxTimes=3)
+    a.forbid_reading("orders", "banned")
+    a.must(Request.SET_MESSAGE_REQUEST_MODE,
+           {"topic": "orders", "consumerGroup": "billing", "mode": "POP", "popShareQueueNum": 0})
+    a.set_quota("topic", "orders", sendRate=1000)
     assert sets.place("orders", "a,b", wait=0, status=1)["b"] == ("joining", "consumers to find its queues")
     assert sets.route("orders") == {"a": READ_WRITE, "b": READ}
     assert "joining" in sets.tool("topic", "describe", "orders").stdout
@@ -49,12 +48,12 @@ def joining(context):
     b = Session(sets.leaders()["b"], login("shop"))
     for _ in range(3):
         b.send("orders", "while billing is stopped")
-    assert offset_of(b, "billing") == "0"
-    assert [b.ask(code, "orders", "banned").code for code in (11, 200050)] == [16, 16]
+    assert b.committed_offset("orders", "billing") == 0
+    assert b.try_pull("orders", "banned").code == b.try_pop("orders", "banned").code == Response.NO_PERMISSION
     asked = {"topic": "orders", "consumerGroup": "billing", "clientId": "c", "messageModel": "BROADCASTING"}
-    assert a.must(400, asked).body == b.must(400, asked).body
-    assert b"POP" in b.must(400, asked).body
-    assert sets["b"].must(290012).body == a.must(290012).body
+    assert a.must(Request.QUERY_ASSIGNMENT, asked).body == b.must(Request.QUERY_ASSIGNMENT, asked).body
+    assert b"POP" in b.must(Request.QUERY_ASSIGNMENT, asked).body
+    assert sets["b"].must(Request.GANTRY_GET_QUOTAS).body == a.must(Request.GANTRY_GET_QUOTAS).body
 
 
 @test("placement.a-leaving-set-waits-for-every-kind-of-message", speed=Speed.LONG)
@@ -70,20 +69,21 @@ def leaving(context):
         half = producer.half("orders", 0, "half")
         until("a to leave", lambda: sets.place("orders", "b", wait=3, status=1)["a"][0] == "leaving")
         waits_for("1 transactions are open")
-        assert producer.end(half, COMMIT).code == 0
+        assert producer.end(half, COMMIT).code == Response.SUCCESS
     waits_for("the group billing has not consumed 1 messages of orders")
-    popped = a.ask(200050, "orders", "billing", maxMsgNums=1, invisibleTime=600_000).ext["popTime"]
+    popped = a.try_pop("orders", "billing", maxMsgNums=1, invisibleTime=600_000).ext["popTime"]
     waits_for("the group billing has not consumed 1 messages")
     a.send("orders", "timer", TIMER_DELIVER_MS=str(int(time.time() + 8) * 1000))
-    a.must(200051, consumerGroup="billing", topic="orders", queueId=0, offset=1, extraInfo=f"1 {popped} 600000 0 0 a 0 1")
+    a.must(Request.ACK_MESSAGE, consumerGroup="billing", topic="orders", queueId=0, offset=1,
+           extraInfo=f"1 {popped} 600000 0 0 a 0 1")
     waits_for("1 messages of orders wait for their delivery time")
-    until("it to be due", lambda: a.must(30, topic="orders", queueId=0).ext["offset"] == "3")
-    commit(a, "billing", 3)
+    until("it to be due", lambda: a.max_offset("orders") == 3)
+    a.commit_offset("orders", "billing", 3)
     retries = "%RETRY%billing_orders"
     a.create_topic(retries)
     a.send(retries, "again")
     waits_for(f"the group billing has not consumed 1 messages of {retries}")
-    commit(a, "billing", 1, retries)
+    a.commit_offset(retries, "billing", 1)
     assert sets.place("orders", "b") == {"a": ("retired", ""), "b": ("open", "")}
     assert sets.route("orders") == {"a": 0, "b": READ_WRITE}
 
@@ -100,19 +100,19 @@ def dropped(context):
 
     def deploy(topic):
         consumer = Session(sets.leaders()["a"], login("shop"))
-        consumer.must(codes.HEART_BEAT, heartbeat_body("consumer", "billing", [topic]))
+        consumer.must(Request.HEART_BEAT, heartbeat_body("consumer", "billing", [topic]))
         return consumer
 
-    deploy("orders").must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
+    deploy("orders").must(Request.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
     a.send("orders", "unread")
-    a.must(codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {"groupName": "witness"})
-    commit(a, "witness", 2)
+    a.create_group("witness")
+    a.commit_offset("orders", "witness", 2)
     online = deploy("other")
     until("a to leave", lambda: sets.place("orders", "b", wait=3, status=1)["a"][0] == "leaving")
     assert "the group billing has not consumed 1 messages" in sets.place("orders", "b", wait=3, status=1)["a"][1]
     sets.tool("group", "reset-offset", "billing", "--topic", "orders", "--to", "latest", "--yes")
     assert sets.place("orders", "b") == {"a": ("retired", ""), "b": ("open", "")}
-    online.must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
+    online.must(Request.UNREGISTER_CLIENT, clientID="consumer", consumerGroup="billing")
 
 
 @test("placement.a-retired-set-stays-closed-and-can-join-again", speed=Speed.LONG)
@@ -120,30 +120,28 @@ def retired(context):
     sets, a = orders_on_a(context, *USERS, "authorizationEnabled=true", user=ADMIN)
     a.create_user("shop", rules("Allow", "All", "Topic:orders"))
     sets.place("orders", "b")
-    a.must(17, topic="orders", readQueueNums=2, writeQueueNums=2, perm=6, topicFilterType="SINGLE_TAG")  # mqadmin updateTopic -c
+    a.create_topic("orders", queues=2)  # mqadmin updateTopic -c
     sets.tool("topic", "update", "orders", "--permission", "rw")
     assert sets.route("orders") == {"a": 0, "b": READ_WRITE}
-    found = Session(sets.leaders()["a"], login("shop")).must(12, topic="orders", key="first", maxNum=9, beginTimestamp=0,
-                                                             endTimestamp=2**62)
-    assert [record["body"] for record in remoting.decode_records(found.body)] == [b"first"]
+    assert Session(sets.leaders()["a"], login("shop")).find_by_key("orders", "first", 9) == [b"first"]
     sets.tool("quota", "set", "--topic", "orders", "--send-rate", 100, "--total")
-    assert json.loads(sets["b"].must(290012).body)["quotas"][0]["limits"] == {"sendRate": 100}
+    assert sets["b"].fetch(Request.GANTRY_GET_QUOTAS)["quotas"][0]["limits"] == {"sendRate": 100}
 
-    assert a.ask(200050, "orders", "billing", pollTime=0).code != 16, "a consumer with an old route gets no error"
-    assert a.ask(11, "orders", "stranger").code == 16
+    assert a.try_pop("orders", "billing", pollTime=0).code != Response.NO_PERMISSION, "a consumer with an old route gets no error"
+    assert a.try_pull("orders", "stranger").code == Response.NO_PERMISSION
     assert re.search(r"orders +NORMAL +RW +2 +2 +a \(retired\), b", sets.tool("topic", "list").stdout)
 
     b = sets["b"]
-    a.must(353, group="billing", topic="orders", readable="false")  # as if it had been lifted on b only
-    b.must(200, {"groupName": "later"})
-    commit(b, "later", 0)
-    until("the offset to be in the log", lambda: b"orders@later" in b.must(43).body)
+    a.forbid_reading("orders", "billing")  # as if it had been lifted on b only
+    b.create_group("later")
+    b.commit_offset("orders", "later", 0)
+    until("the offset to be in the log", lambda: "orders@later" in b.logged_offsets())
     sets.tool("topic", "update", "orders", "--broker", "b", "--type", "MIXED")
     assert sets.place("orders", "a,b") == {"a": ("open", ""), "b": ("open", "")}
-    assert b"MIXED" in a.must(351, topic="orders").body
+    assert b"MIXED" in a.must(Request.GET_TOPIC_CONFIG, topic="orders").body
     a.send("orders", "second")
-    assert offset_of(a, "later") == "1", "the group gets the new message, and none from before its time"
-    assert a.ask(11, "orders", "billing").code == 0
+    assert a.committed_offset("orders", "later") == 1, "the group gets the new message, and none from before its time"
+    assert a.try_pull("orders", "billing").code == Response.SUCCESS
 
 
 @test("placement.fixed-topics-move-only-when-confirmed")
@@ -153,9 +151,9 @@ def fixed(context):
               "dedup": ("--attribute", "dedup=true"), "locked": (), "grouped": ()}
     for topic, words in shapes.items():
         sets.tool("topic", "create", topic, "--broker", "a", *words)
-    a.must(41, {"consumerGroup": "billing", "clientId": "c", "mqSet": [{"topic": "locked", "brokerName": "a", "queueId": 3}]})
-    a.must(200, {"groupName": "in-order", "consumeMessageOrderly": True})
-    commit(a, "in-order", 0, "grouped")
+    a.lock_queue("locked", "billing", broker="a", queue=3)
+    a.create_group("in-order", consumeMessageOrderly=True)
+    a.commit_offset("grouped", "in-order", 0)
     for topic in shapes:
         assert "--accept-reordering" in sets.tool("topic", "place", topic, "--brokers", "a,b", status=1).stderr, topic
         assert sets.route(topic) == {"a": READ_WRITE}
@@ -174,7 +172,7 @@ def created(context):
     sets.tool("topic", "create", "orders", "--queues", 2)
     b = sets["b"]
     b.send("orders", "while billing is stopped")
-    assert offset_of(b, "billing") == "0"
+    assert b.committed_offset("orders", "billing") == 0
 
 
 @test("placement.the-manual-s-example")
@@ -183,8 +181,8 @@ def manual(context):
     for name in ("broker-a", "broker-b"):
         sets.tool("topic", "create", "orders", "--broker", name)
     b = sets["broker-b"]
-    b.must(200, {"groupName": "billing"})
-    commit(b, "billing", 0)
+    b.create_group("billing")
+    b.commit_offset("orders", "billing", 0)
     b.send("orders", "unconsumed")
     command = example("docs/operations/placement.md", "gantry topic place orders").strip()
     terminal = Terminal(context, NAMESRV_ADDR=sets.names.address)
@@ -199,7 +197,7 @@ def replayed(context):
     sets.place("orders", "b")
     sets.tool("group", "reset-offset", "billing", "--topic", "orders", "--to", "earliest", "--yes")
     until("the broker to make it readable", lambda: sets.route("orders") == {"a": READ, "b": READ_WRITE})
-    assert offset_of(a, "billing") == "0"
+    assert a.committed_offset("orders", "billing") == 0
 
 
 @test("placement.a-set-that-would-expose-or-refuse-messages-does-not-join")
@@ -222,7 +220,7 @@ def unfit(context):
     assert "set authenticationEnabled=true, authorizationEnabled=true" in refusal("open")
     sets.settings = (*secured, "brokerPermission=4", "maxMessageSize=4096")
     sets.add("small")
-    until("its first user", lambda: sets["small"].call(3005).code == 0)
+    until("its first user", lambda: sets["small"].call(Request.AUTH_LIST_USER).code == Response.SUCCESS)
     assert "set brokerPermission=6, maxMessageSize=4194304" in refusal("small")
 
 
@@ -233,16 +231,16 @@ def user_on_some_sets(context):
     sets.tool("acl", "allow", "eve", "pub", "Topic:*")
     sets.tool("topic", "create", "orders")
     sets.add("b")
-    until("its first user", lambda: sets["b"].call(3005).code == 0)
+    until("its first user", lambda: sets["b"].call(Request.AUTH_LIST_USER).code == Response.SUCCESS)
     assert "does not exist on b" in sets.tool("acl", "deny", "eve", "sub", "Topic:secret").stderr
     password = sets.tool("user", "password", "eve").stdout.strip()
     for name in "ac":
-        assert b"Topic:secret" in sets[name].must(3010).body
+        assert b"Topic:secret" in sets[name].must(Request.AUTH_LIST_ACL).body
         Session(sets.groups[name].leader().address, ("eve", password)).send("orders", "with the new password")
     assert "there is no user" in sets.tool("user", "disable", "nobody", status=1).stderr
 
-    sets["a"].must(3001, {"password": "ops-password", "userType": "Super"}, username="ops")
-    sets["c"].must(3001, {"password": "ops-password", "userType": "Super"}, username="ops")
+    sets["a"].must(Request.AUTH_CREATE_USER, {"password": "ops-password", "userType": "Super"}, username="ops")
+    sets["c"].must(Request.AUTH_CREATE_USER, {"password": "ops-password", "userType": "Super"}, username="ops")
     sets.user = ("ops", "ops-password")
     partly = sets.tool("user", "password", "eve", status=1)
     assert "made on a, c, but not on b" in partly.stderr
@@ -266,8 +264,8 @@ def last_writable(context):
 def dictated(context):
     sets = Sets(context, "ab", namesrv=("orderMessageEnable=true",))
     sets.tool("topic", "create", "orders", "--broker", "a")
-    with remoting.Connection(sets.names.address, 20) as names:
-        assert names.call(100, {"namespace": "ORDER_TOPIC_CONFIG", "key": "orders", "value": "a:8"}).code == 0
+    with Session(sets.names.address) as names:
+        names.must(Request.PUT_KV_CONFIG, namespace="ORDER_TOPIC_CONFIG", key="orders", value="a:8")
     said = sets.tool("topic", "place", "orders", "--brokers", "b", status=1).stderr
     sets.tool(*re.search("gantry (kv delete .*)", said)[1].split())
     assert sets.place("orders", "b", wait=0, status=1)["b"][0] == "joining"

@@ -13,6 +13,7 @@ from dedup_tests import create as create_deduplicated
 from dedup_tests import send as send_once
 from doctor_tests import findings
 from harness.broker import StartError, check_acked, offsets_and_bodies, pull, read_queue, send_ext
+from harness.codes import Response
 from harness.corruption import (
     COUNT, ENTRY, ERRORS, GARBAGE, PAGE, ZEROS, check_consumer, fill_queue, log_file, overwrite, queue_file, tiered_settings,
 )
@@ -20,12 +21,14 @@ from harness.group import Group
 from harness.namesrv import NameServer
 from harness.rolling import earlier_binaries
 from harness.runner import Speed, test
+from harness.session import HALF, Session
 from harness.shim import shimmed
-from harness.tiered_sets import FILE_BYTES, HALF, SETTINGS, end_transaction, fill_files, log_of, offload, status
+from harness.tiered_sets import FILE_BYTES, SETTINGS, fill_files, log_of, offload, status
 from harness.tool import gantry
 from harness.users import FIRST_USER, MEMBERS, secret_setting
 from harness.wait import until
 from tls_tests import SET, members_tls
+from wire import remoting
 
 LAST_FILE = 5  # after COUNT messages of 10,000 bytes
 SKIP = ("tier", "skip-corrupt", "--broker", "broker-a", "--accept-loss")
@@ -134,7 +137,7 @@ def lose_file_with_pending_messages(context, is_offloaded):
     if not is_offloaded:
         place.rename(context.work / "away")
         place.write_text("an outage")
-    kinds = {"timer": "TIMER_DELAY_SEC\x0120\2", "delayed": "DELAY\x011\2", "half": HALF}
+    kinds = {"timer": "TIMER_DELAY_SEC\x0120\2", "delayed": "DELAY\x011\2", "half": remoting.properties_text(HALF)}
     with leader.connect() as client:
         sent = {topic: client.call(310, send_ext(topic, 0, properties), b"pending").ext for topic, properties in kinds.items()}
     fill_files(leader, 2)
@@ -144,8 +147,8 @@ def lose_file_with_pending_messages(context, is_offloaded):
     log_file(leader).unlink()
     leader.start()
     make_leader(group, leader)
-    with leader.connect() as client:
-        until("the commit", lambda: end_transaction(client, sent["half"]) == 0)
+    with Session(leader.address) as client:
+        until("the commit", lambda: client.try_end_transaction(sent["half"]).code == Response.SUCCESS)
     for topic in kinds:
         until(topic, lambda topic=topic: list(read_queue(leader, topic, 0).values()) == [b"pending"], 60)
     assert leader.metric("gantry_store_repairs_total") >= 1
@@ -345,7 +348,7 @@ def lose_the_only_copy(context, is_offloaded):
     )
     broker = tiered_leader(group)
     broker.expect_errors = (*ERRORS, "cannot be read and is", "is unreadable")
-    kinds = {"plain": "", "timer": "TIMER_DELAY_SEC\x0115\2", "delayed": "DELAY\x011\2", "half": HALF}
+    kinds = {"plain": "", "timer": "TIMER_DELAY_SEC\x0115\2", "delayed": "DELAY\x011\2", "half": remoting.properties_text(HALF)}
     with broker.connect() as client:
         for topic, properties in kinds.items():
             for body in (b"the only copy", b"later"):

@@ -8,7 +8,6 @@ from harness.runner import Speed, test
 from harness.sites import two_sites
 from harness.steady_clients import RETRY_SOON, TOPICS, grpc_client
 from harness.wait import until
-from history_tests import Client
 from rpc.agent import REMOTING, WAIT_SECONDS, Refused
 
 
@@ -16,10 +15,10 @@ def across_switches(language, context):
     east, west = two_sites(context, "messageDelayLevel=3s", "transactionCheckInterval=2000")
     sites = (east, west)
     agent = grpc_client(context, language, ";".join(s.names.address if language in REMOTING else s.front().grpc for s in sites))
-    admin = Client(east.front())
+    admin = east.session()
     for topic, kind in TOPICS.items():
         admin.create_topic(topic, f"+message.type={kind}")
-        admin.must(200, {"groupName": topic, "groupRetryPolicy": RETRY_SOON})
+        admin.create_group(topic, groupRetryPolicy=RETRY_SOON)
         admin.create_topic(f"%RETRY%{topic}")
         until("the routes", lambda topic=topic: all(site.names.master(f"%RETRY%{topic}") for site in sites))
     consumers = {topic: agent.consume("push", topic, topic) for topic in TOPICS}
@@ -34,7 +33,7 @@ def across_switches(language, context):
         half = agent.send("Halves", "checked at the other site", end="never")
         timer = agent.send("Timed", "due at the other site", due=(int(time.time()) + 8) * 1000)
         sent = {agent.send("Plain", "once")}
-        standby.wait("the switch", lambda site=standby: site.ask("switch", to=site.name).code == 0)
+        standby.wait("the switch", lambda site=standby: site.accepts("switch", to=site.name))
         end = time.monotonic() + WAIT_SECONDS
         while len(sent) < 50 or primary.status().get("state") != "following":
             assert time.monotonic() < end, primary.listed()

@@ -5,16 +5,16 @@ import json
 import os
 import zlib
 
-from harness.broker import pull
+from harness.codes import Response
 from harness.console import ConsoleBrowser, shared, up
 from harness.runner import Speed, test
+from harness.session import READER, Session
 from harness.sites import Site, at, result, two_sites
 from harness.tool import gantry
 from harness.transactions import COMMIT, NO_CHECKS, ROLLBACK, Producer
-from harness.users import ADMIN, FIRST_USER, MEMBERS
+from harness.users import ADMIN, SECURED
 from harness.wait import until
 from wire import remoting
-from wire.framework import send
 
 
 def primaries(site):
@@ -87,8 +87,7 @@ def switch(context):
 
 @test("standby-commands.with-users-and-external-addresses", speed=Speed.LONG)
 def guarded(context):
-    checks = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS)
-    east, west = two_sites(context, *checks, linked=True, user=ADMIN)
+    east, west = two_sites(context, *SECURED, linked=True, user=ADMIN)
     admin = {"env": {**os.environ, "GANTRY_USER": ADMIN[0], "GANTRY_PASSWORD": ADMIN[1]}}
     switch_to = ("standby", "switch", "--yes", "--to")
     at(east, "topic", "create", "T", **admin)
@@ -162,39 +161,33 @@ def three_members(context):
     assert [one["body"] for one in consumed(west, "T")] == ["lost"]
 
 
-def recall(connection, sent):
-    fields = {"producerGroup": "it", "topic": "T", "recallHandle": sent.ext["recallHandle"]}
-    assert connection.call(370, fields).code == 0
-
-
-def store_every_kind(broker, producer):
+def store_every_kind(broker, client, producer):
     """Queue 1 of T gets the messages that must arrive unchanged, and queue 0 the others."""
-    client = producer.connection
     marks = {"TAGS": "paid", "KEYS": "a b", "__SHARDINGKEY": "customer", "城市": "杭州\n"}
     for body in b"first", os.urandom(1_500_000), b"two\nlines":
-        send(client, "T", body, queue=1, properties=marks, flag=7)
-    send(client, "T", zlib.compress(bytes(9_000_000)), queue=1, sys_flag=0x301)
-    send(client, "T", b"light", queue=1, properties={"INNER_MULTI_DISPATCH": "%LMQ%one"})
+        client.send_bytes("T", body, queue=1, flag=7, **marks)
+    client.send_bytes("T", zlib.compress(bytes(9_000_000)), queue=1, sys_flag=0x301)
+    client.send_bytes("T", b"light", queue=1, INNER_MULTI_DISPATCH="%LMQ%one")
     for body in b"lite-1", b"lite-2":
-        send(client, "L", body, properties={"__LITE_TOPIC": "room"})
-    send(client, "T", b"due-timer", properties={"TIMER_DELAY_MS": "100"})
-    send(client, "T", b"due-level", properties={"DELAY": "1"})
-    send(client, "T", b"timer", properties={"TIMER_DELAY_SEC": "3600"})
-    send(client, "T", b"level", properties={"DELAY": "2"})
-    recall(client, send(client, "T", b"recalled", properties={"TIMER_DELAY_SEC": "3600"}))
-    assert producer.end(producer.half("T", 0, "committed"), COMMIT).code == 0
-    assert producer.end(producer.half("T", 0, "rolled-back"), ROLLBACK).code == 0
+        client.send_bytes("L", body, __LITE_TOPIC="room")
+    client.send_bytes("T", b"due-timer", TIMER_DELAY_MS="100")
+    client.send_bytes("T", b"due-level", DELAY="1")
+    client.send_bytes("T", b"timer", TIMER_DELAY_SEC="3600")
+    client.send_bytes("T", b"level", DELAY="2")
+    client.recall("T", client.send_bytes("T", b"recalled", TIMER_DELAY_SEC="3600"))
+    assert producer.end(producer.half("T", 0, "committed"), COMMIT).code == Response.SUCCESS
+    assert producer.end(producer.half("T", 0, "rolled-back"), ROLLBACK).code == Response.SUCCESS
     producer.half("T", 0, "open")
-    failed = {"group": "G", "offset": str(records(broker, "T", 1)[0]["physicalOffset"])}
-    for level in "2", "-1":
-        assert client.call(36, {**failed, "delayLevel": level}).code == 0
+    failed = records(broker, "T", 1)[0]["physicalOffset"]
+    for level in 2, -1:
+        client.send_back("G", failed, level)
     until("the deliveries", lambda: {b"due-timer", b"due-level"} <= set(bodies(broker, "T")))
 
 
 def records(broker, topic, queue=0):
     found = []
-    with broker.connect() as connection:
-        while (response := pull(connection, topic, queue, len(found))).code == 0:
+    with Session(broker.address) as client:
+        while (response := client.try_pull(topic, READER, queue, len(found))).code == Response.SUCCESS:
             found += remoting.decode_records(response.body)
     return found
 
@@ -216,14 +209,14 @@ def surplus(context):
     at(east, "topic", "create", "T")
     at(east, "topic", "create", "L", "--type", "LITE")
     at(east, "group", "create", "G")
-    with Producer(old.address) as producer:
+    with Producer(old.address) as producer, Session(old.address) as client:
         half = producer.half("T", 0, "earlier-half")
-        timer = send(producer.connection, "T", b"earlier-timer", properties={"TIMER_DELAY_SEC": "3600"})
+        timer = client.send_bytes("T", b"earlier-timer", TIMER_DELAY_SEC="3600")
         west.await_copy_of(east)
         west.kill()
-        assert producer.end(half, COMMIT).code == 0
-        recall(producer.connection, timer)
-        store_every_kind(old, producer)
+        assert producer.end(half, COMMIT).code == Response.SUCCESS
+        client.recall("T", timer)
+        store_every_kind(old, client, producer)
     originals = records(old, "T", 1)
     east.kill()
     west.start()

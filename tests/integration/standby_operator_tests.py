@@ -8,15 +8,14 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from access_tests import call
-from copies.readiness_tests import configure
 from harness.broker import BINARIES, free_port
+from harness.codes import Request
 from harness.kubernetes import ApiServer, Sidecar
 from harness.operator import ObjectServer, Operator
 from harness.runner import Speed, test
+from harness.session import Session, call_once
 from harness.sites import SECONDS, Site, two_sites
 from harness.users import ADMIN, MEMBERS, SECURED
-from wire import remoting
 
 
 class Managed:
@@ -59,10 +58,15 @@ class Managed:
     def change(self, action, to, era, phase="Completed", words="", **more):
         return self.expect_end(self.put("gantryswitchovers", "change", action=action, to=to, fromEra=era, **more), phase, words)
 
-    def ask(self, code):
-        response = call(self.site.front().address, ADMIN, code, {})
-        assert response.code == 0, response
-        return remoting.lenient_json(response.body)
+    def fetch(self, code):
+        with self.site.session() as admin:
+            return admin.fetch(code)
+
+    def topics(self):
+        return self.fetch(Request.GET_ALL_TOPIC_CONFIG)["topicConfigTable"]
+
+    def groups(self):
+        return self.fetch(Request.GET_ALL_SUBSCRIPTIONGROUP_CONFIG)["subscriptionGroupTable"]
 
     def lag_page(self, group):
         try:
@@ -83,7 +87,7 @@ def takes_over(context):
     api, east, west = managed_sites(context)
     for plural, name in (("gantrytopics", "orders"), ("gantryusers", "shop"), ("gantryusers", "east-only")):
         east.wait("AsSpecified", east.put(plural, name, deletionPolicy="Delete"))
-    users = east.ask(3005)
+    users = east.fetch(Request.AUTH_LIST_USER)
     group = west.put("gantryconsumergroups", "billing", scaling={"topics": ["orders"], "target": {"name": "billing"}})
     waiting = [west.put("gantrytopics", "west-only"), west.put("gantryusers", "shop"), group]
     for key in waiting:
@@ -97,7 +101,7 @@ def takes_over(context):
         each.site.wait("the feature levels", lambda e=each: e.status()["brokerSets"][0].get("featureLevel", 0) > 1)
         [reported] = each.status()["brokerSets"]
         assert reported["featureLevel"] == reported["supportedFeatureLevel"], reported
-    assert "west-only" not in east.ask(21)["topicConfigTable"] and "billing" not in east.ask(201)["subscriptionGroupTable"]
+    assert "west-only" not in east.topics() and "billing" not in east.groups()
     assert west.key("scaledobjects", "billing") not in api.objects
 
     west.change("Switch", "west", 1)
@@ -105,7 +109,7 @@ def takes_over(context):
         west.wait("AsSpecified", key)
     west.site.wait("a lag for KEDA", lambda: "lagPerReplica" in west.lag_page("billing"))
     assert west.key("scaledobjects", "billing") in api.objects
-    assert west.ask(3005) == users, "a user was disabled, or got another password"
+    assert west.fetch(Request.AUTH_LIST_USER) == users, "a user was disabled, or got another password"
     password = base64.b64decode(api.objects[west.key("secrets", "shop-gantry-user")]["data"]["password"]).decode()
     assert password in [user["password"] for user in users]
 
@@ -115,7 +119,7 @@ def takes_over(context):
     east.wait("Standby", later)
     west.change("Switch", "east", 2)
     east.wait("AsSpecified", later)
-    assert "orders" in east.ask(21)["topicConfigTable"], "a deletion at the standby took effect"
+    assert "orders" in east.topics(), "a deletion at the standby took effect"
     west.change("Switch", "west", 1, "Skipped", "era 3")
     assert east.site.status()["state"] == "primary"
 
@@ -158,7 +162,7 @@ def promotion(context):
     west.site.kill()
     topic = west.put("gantrytopics", "new")
     west.wait("SiteUnknown", topic)
-    assert "new" not in east.ask(21)["topicConfigTable"]
+    assert "new" not in east.topics()
     east.wait("AsSpecified", east.put("gantrytopics", "surplus"))
     east.site.kill()
     west.site.start()
@@ -169,7 +173,7 @@ def promotion(context):
     assert east.wait("Fenced")["status"] == "False"
     east.change("Rejoin", "west", east.status()["site"]["era"])
     assert east.wait("Standby")["status"] == "True"
-    assert "surplus" not in west.ask(21)["topicConfigTable"]
+    assert "surplus" not in west.topics()
 
 
 @test("standby-operator.a-set-goes-only-after-the-primary-has-drained-it", speed=Speed.LONG)
@@ -187,15 +191,15 @@ def draining(context):
     leaving.start()
 
     def is_writable():
-        with remoting.Connection(standby.names.address) as connection:
+        with Session(standby.names.address) as names:
             try:
-                route = remoting.lenient_json(connection.call(105, {"topic": "TBW102"}).body)
+                route = names.fetch(Request.GET_ROUTEINFO_BY_TOPIC, topic="TBW102")
             except EOFError:  # the standby has not found the restarted set yet
                 return None
         return {queues["brokerName"]: bool(queues["perm"] & 2) for queues in route["queueDatas"]}
 
     standby.wait("the primary's routes", lambda: is_writable() == {"broker-a": True, "broker-b": True})
-    assert b"brokerPermission=5" in call(standby.sets["broker-b"].members[0].address, ADMIN, 26, {}).body
+    assert b"brokerPermission=5" in call_once(standby.sets["broker-b"].members[0].address, ADMIN, Request.GET_BROKER_CONFIG).body
     east = Managed(context, api, primary, "leavingBrokers=broker-b=b")
     standby.wait("a read-only route", lambda: is_writable() == {"broker-a": True, "broker-b": False})
     east.wait("NobodyLeaves", kind="ScaleInBlocked", seconds=SECONDS + 60)
@@ -205,11 +209,12 @@ def draining(context):
     assert west.key("statefulsets", "b") not in api.objects
     west.wait("AllSetsPresent", kind="SetRemovedUndrained")
 
-    assert "drained_broker-b" in str(east.ask(201))
+    assert "drained_broker-b" in str(east.fetch(Request.GET_ALL_SUBSCRIPTIONGROUP_CONFIG))
     east.operator.kill()
     east.operator.settings[-1] = "brokerNames=broker-a;broker-b"
     east.operator.start()
-    primary.wait("the record to go when the set is added again", lambda: "drained_broker-b" not in str(east.ask(201)))
+    primary.wait("the record to go when the set is added again",
+                 lambda: "drained_broker-b" not in str(east.fetch(Request.GET_ALL_SUBSCRIPTIONGROUP_CONFIG)))
 
 
 @test("standby-operator.sidecars-label-the-front-and-let-it-drain", speed=Speed.LONG)
@@ -231,10 +236,12 @@ def sidecars(context):
     front = west.front()
     page = (Path(__file__).resolve().parents[2] / "docs/reference/metrics.md").read_text()
     name = r"(gantry_(?:site|standby)_\w+)"
-    configure(front, "fileReservedTime=1")  # a difference has its series only while it lasts
+    with Session(front.address) as client:
+        client.configure("fileReservedTime=1")  # a difference has its series only while it lasts
     west.wait("the difference", lambda: 'setting="fileReservedTime"' in front.request("GET", "/metrics")[1])
     assert set(re.findall(f"# TYPE {name}", front.request("GET", "/metrics")[1])) == set(re.findall(f"`{name}`", page))
-    configure(front, "fileReservedTime=")
+    with Session(front.address) as client:
+        client.configure("fileReservedTime=")
 
     command = [BINARIES / "gantry-sidecar", "drain", "--broker-http-address", f"http://127.0.0.1:{front.http_port}"]
     done = subprocess.run(command, capture_output=True, text=True, check=True)

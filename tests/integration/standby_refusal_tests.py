@@ -3,9 +3,10 @@
 
 import shutil
 
-from access_tests import REFUSED, call
 from harness.broker import check_acked
+from harness.codes import Request, Response
 from harness.runner import Speed, test
+from harness.session import call_once
 from harness.sites import LINK, Site, start_error, two_sites
 from harness.stores import filled
 from harness.users import FIRST_USER
@@ -65,17 +66,18 @@ def roles(context):
 def link(context):
     east, west = two_sites(context)
     address = east.front().address
-    for code in (290023, 290024, 290025):
-        assert call(address, None, code, {"begin": "0", "end": "0"}).code == REFUSED
+    for code in (Request.GANTRY_EXCHANGE_SITE_STATUS, Request.GANTRY_OPEN_FEED, Request.GANTRY_READ_FEED):
+        assert call_once(address, None, code, begin=0, end=0).code == Response.NO_PERMISSION
     for code, fields, body in (
-        (290023, {}, b"{"),
-        (290024, {"begin": "-1", "end": "0"}, b""),
-        (290024, {"begin": "0", "end": "9", "epochs": "1,"}, b""),
-        (290024, {"begin": "0", "end": "0"}, b"era=x\n"),
-        (290025, {}, b""),
-        (290025, {"era": "other", "from": "0", "to": "9"}, b""),
-        (290026, {"action": "switch", "to": "north"}, b""),
-        (290026, {"action": "other"}, b""),
+        (Request.GANTRY_EXCHANGE_SITE_STATUS, {}, b"{"),
+        (Request.GANTRY_OPEN_FEED, {"begin": "-1", "end": "0"}, b""),
+        (Request.GANTRY_OPEN_FEED, {"begin": "0", "end": "9", "epochs": "1,"}, b""),
+        (Request.GANTRY_OPEN_FEED, {"begin": "0", "end": "0"}, b"era=x\n"),
+        (Request.GANTRY_READ_FEED, {}, b""),
+        (Request.GANTRY_READ_FEED, {"era": "other", "from": "0", "to": "9"}, b""),
+        (Request.GANTRY_CHANGE_SITE, {"action": "switch", "to": "north"}, b""),
+        (Request.GANTRY_CHANGE_SITE, {"action": "other"}, b""),
     ):
-        assert call(address, LINK, code, fields, body).code in (1, 2), (code, fields)
+        response = call_once(address, LINK, code, body, **fields)
+        assert response.code in (Response.SYSTEM_ERROR, Response.SYSTEM_BUSY), (code, fields)
     west.take_over_from(east)

@@ -5,21 +5,18 @@ import contextlib
 import re
 import time
 
-from harness.broker import Load, StartError, pull, read_queue
+from harness.broker import Load, StartError, read_queue
+from harness.codes import Request, Response
 from harness.corruption import ERRORS, GARBAGE, PAGE, check_consumer, log_file, overwrite, fill_queue, tiered_settings
 from harness.runner import Speed, test
+from harness.session import HALF, READER, Session, bodies_of
 from harness.sites import at, result, surplus_of, two_sites
-from harness.stores import back_up, restored
-from harness.tiered_sets import HALF, end_transaction, offload
-from harness.tiered_sets import send as send_one
-from harness.users import ADMIN, FIRST_USER, MEMBERS, secret_setting
+from harness.stores import back_up, delete_old_files, restored
+from harness.tiered_sets import offload
+from harness.users import ADMIN, SECURED, secret_setting
 from harness.wait import until
-from light_retention_tests import bodies, pop
-from snapshot_tests import delete_old_files
-from wire import remoting
 
 SMALL_FILES = "mappedFileSizeCommitLog=1048576"
-SKIP_CORRUPT = 290013
 
 
 def corrupt(member, *pages):
@@ -40,8 +37,13 @@ def filled_sites(context):
 
 
 def next_offset(member, offset):
-    with member.connect() as client:
-        return int(pull(client, "T", 0, offset).ext.get("nextBeginOffset", offset))
+    with Session(member.address) as client:
+        return int(client.try_pull("T", READER, offset=offset).ext.get("nextBeginOffset", offset))
+
+
+def popped(client, topic):
+    response = client.try_pop(topic, "G", queueId=-1, invisibleTime=3600_000)
+    return response if response.code == Response.SUCCESS else None
 
 
 def page_of(member, body):
@@ -68,21 +70,20 @@ def repairs(context):
 
 @test("standby.a-secured-set-of-three-repairs-popped-and-half-messages-from-the-other-site", speed=Speed.LONG)
 def whole_set(context):
-    secured = ("authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, secret_setting(context))
-    east, west = two_sites(context, SMALL_FILES, *secured, members=3, user=ADMIN)
+    east, west = two_sites(context, SMALL_FILES, *SECURED, secret_setting(context), members=3, user=ADMIN)
     plain, pending = b"plain" * 2000, b"half" * 2500
-    with remoting.Connection(east.group.leader().address, user=ADMIN) as client:
-        send_one(client, "plain", plain)
-        half = send_one(client, "half", pending, HALF)
-        send_one(client, "last", b"last")
+    with Session(east.group.leader().address, ADMIN) as client:
+        client.send_bytes("plain", plain)
+        half = client.send_bytes("half", pending, **HALF)
+        client.send_bytes("last", b"last")
     west.await_copy_of(east)
     for member in east.group.members:
         corrupt(member, page_of(member, plain), page_of(member, pending))
     west.await_copy_of(east)
-    with remoting.Connection(east.group.leader().address, user=ADMIN) as client:
-        east.wait("the commit", lambda: end_transaction(client, half) == 0)
+    with Session(east.group.leader().address, ADMIN) as client:
+        east.wait("the commit", lambda: client.try_end_transaction(half).code == Response.SUCCESS)
         for topic, body in ("plain", plain), ("half", pending):
-            assert bodies(east.wait(topic, lambda topic=topic: pop(client, topic, "G", initMode="0"))) == [body]
+            assert bodies_of(east.wait(topic, lambda topic=topic: popped(client, topic))) == [body]
     assert "source=the other site" in east.group.leader().log_text()
 
 
@@ -100,8 +101,8 @@ def upload(context):
 
 
 def accept_loss(site):
-    with site.front().connect() as client:
-        until("the consent", lambda: client.call(SKIP_CORRUPT, {}).code == 0)
+    with site.session() as client:
+        until("the consent", lambda: client.call(Request.GANTRY_SKIP_CORRUPT).code == Response.SUCCESS)
 
 
 @test("standby.only-the-primary-gives-up-a-corrupt-record", speed=Speed.LONG)
@@ -124,10 +125,10 @@ def absent_standby(context):
     east, west = two_sites(context, SMALL_FILES, "messageDelayLevel=30s", linked=True)
     primary = east.front()
     acked = fill_queue(primary, "T", 20, size=10_000)
-    kinds = {"timer": "TIMER_DELAY_SEC\x0130\2", "delayed": "DELAY\x011\2"}
-    with primary.connect() as client:
+    kinds = {"timer": {"TIMER_DELAY_SEC": 30}, "delayed": {"DELAY": 1}}
+    with Session(primary.address) as client:
         for topic, properties in kinds.items():
-            send_one(client, topic, topic.encode() * 2000, properties)
+            client.send_bytes(topic, topic.encode() * 2000, **properties)
     west.await_copy_of(east)
     east.link.cut()
     began = time.monotonic()
@@ -148,9 +149,9 @@ def corrupt_rejoin(context):
     east.link.cut()
     west.await_state("disconnected")
     extra = [b"extra %d" % number for number in range(5)]
-    with old.connect() as client:
+    with Session(old.address) as client:
         for body in extra:
-            send_one(client, "T", body)
+            client.send_bytes("T", body)
     [last] = [path for path in log_file(old).parent.glob("0*") if extra[2] in path.read_bytes()]
     overwrite(last, last.read_bytes().index(extra.pop(2)), b"?")
     corrupt(old, 20)
@@ -253,8 +254,8 @@ def expired_surplus(context):
         if filler:
             fill_queue(east.front(), "filler", filler, size=10_000)
             delete_old_files(east.group, east.front())
-        with east.front().connect() as client:
-            send_one(client, "T", body)
+        with east.session() as client:
+            client.send_bytes("T", body)
         west.promote()
         east.link.heal()
         east.await_state("fenced")

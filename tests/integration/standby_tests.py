@@ -2,23 +2,18 @@
 """A standby site: following, switches, promotion and rejoining."""
 
 import contextlib
-import json
 import shutil
 import time
 
-from access_tests import REFUSED, call
-from backup_tests import READER
-from harness.broker import StartError, check_acked, pull, pull_ext, read_queue, send_ext
+from harness.broker import StartError, check_acked, pull_ext, read_queue
+from harness.codes import Request, Response
 from harness.group import Recorder
 from harness.runner import Speed, test
+from harness.session import HALF, READER, Session, call_once
 from harness.sites import start_error, surplus_of, two_sites, wipe
-from harness.stores import back_up, filled, restored
-from harness.tiered_sets import HALF, end_transaction, send
-from harness.users import ADMIN, ALICE, FIRST_USER, MEMBERS
+from harness.stores import back_up, delete_old_files, filled, restored
+from harness.users import ADMIN, ALICE, FIRST_USER, SECURED, rules
 from harness.wait import until
-from snapshot_tests import delete_old_files
-
-NOT_AVAILABLE, OFFSET_MOVED = 14, 21
 
 
 def await_equal(east, west):
@@ -36,20 +31,20 @@ def everything(context):
     east, west = two_sites(context)
     old = east.front()
     acked = filled(old, 1000)
-    with old.connect() as client:
+    with Session(old.address) as client:
         read_queue(old, "T", 0)  # creates the group
-        assert client.call(15, {**READER, "commitOffset": "7"}).code == 0
-        half = send(client, "half", b"half", HALF)
-        send(client, "large", bytes(3 << 20))
-        send(client, "later", b"later", f"TIMER_DELIVER_MS\1{int(time.time() + 4) * 1000}\2")
+        client.commit_offset("T", READER, 7)
+        half = client.send_bytes("half", b"half", **HALF)
+        client.send_bytes("large", bytes(3 << 20))
+        client.send_bytes("later", b"later", TIMER_DELIVER_MS=int(time.time() + 4) * 1000)
         until("the primary's route at the standby", lambda: west.names.master("T") == old.address)
         west.take_over_from(east)
         new = west.front()
-        send(client, "forwarded", b"forwarded")
+        client.send_bytes("forwarded", b"forwarded")
     check_acked(new, "T", acked)
-    with new.connect() as client:
-        assert client.call(14, READER).ext["offset"] == "7"
-        assert end_transaction(client, half) == 0
+    with Session(new.address) as client:
+        assert client.committed_offset("T", READER) == 7
+        assert client.try_end_transaction(half).code == Response.SUCCESS
     for topic in ("half", "later", "forwarded"):
         assert until(topic, lambda topic=topic: read_queue(new, topic, 0)) == {0: topic.encode()}
     assert read_queue(new, "large", 0) == {0: bytes(3 << 20)}
@@ -97,30 +92,31 @@ def promotion(context):
     old, new = east.front(), west.front()
     acked = filled(old, 4000)
     shared = len(read_queue(old, "T", 0))
-    with old.connect() as client:
-        assert client.call(15, {**READER, "commitOffset": str(shared)}).code == 0
-        until("the offset at the standby", lambda: b'"T@it_reader"' in call(new.address, None, 43, {}).body)
+    with Session(old.address) as client:
+        client.commit_offset("T", READER, shared)
+        until("the offset at the standby",
+              lambda: f'"T@{READER}"'.encode() in call_once(new.address, None, Request.GET_ALL_CONSUMER_OFFSET).body)
         assert "still the primary" in west.ask("promote", acceptLoss="true").remark
         east.link.cut()
         west.await_state("disconnected")
         assert "--accept-loss" in west.ask("promote").remark
-        send(client, "T", b"before the promotion")
+        client.send_bytes("T", b"before the promotion")
         west.promote()
-        send(client, "T", b"after the promotion")
-    with west.group.leader().connect() as client:
+        client.send_bytes("T", b"after the promotion")
+    with Session(west.group.leader().address) as client:
         for number in range(5):
-            send(client, "T", b"new %d" % number)
-        ahead = pull(client, "T", 0, shared + 2)
-        assert (ahead.code, int(ahead.ext["nextBeginOffset"])) == (OFFSET_MOVED, shared), ahead
+            client.send_bytes("T", b"new %d" % number)
+        ahead = client.try_pull("T", READER, offset=shared + 2)
+        assert (ahead.code, int(ahead.ext["nextBeginOffset"])) == (Response.PULL_OFFSET_MOVED, shared), ahead
     east.link.heal()
     east.await_state("fenced")
     assert "stepping down, because the primary is now at another site" in old.log_text()
     east.link.cut()
     old.kill()
     old.start()
-    with old.connect() as client:
-        for response in (client.call(310, send_ext("T", 0), b"refused"), pull(client, "T", 0, 0)):
-            assert response.code == NOT_AVAILABLE and "GTY-416" in response.remark, response
+    with Session(old.address) as client:
+        for response in (client.try_send("T", b"refused"), client.try_pull("T", READER)):
+            assert response.code == Response.SERVICE_NOT_AVAILABLE and "GTY-416" in response.remark, response
     east.link.heal()
     before = east.link.carried
     east.change("rejoin", "following")
@@ -152,9 +148,9 @@ def missing_member(context):
     east.start()
     east.await_state("fenced")
     west.kill()
-    east.wait("the promotion", lambda: east.ask("promote", acceptLoss="true", giveUpMissing="true").code == 0)
+    east.wait("the promotion", lambda: east.accepts("promote", acceptLoss="true", giveUpMissing="true"))
     leader = east.group.leader()
-    assert east.ask("rejoin").code == 0
+    assert east.accepts("rejoin")
     for member in east.group.followers(leader):
         east.group.join(member)
         check_acked(member, "T", acked)
@@ -190,33 +186,36 @@ def stored_roles(context):
     east.await_copy_of(west)
     # A set that is drained at the primary is read-only in the standby's routes too.
     west.front("broker-b").create_topic("B")
-    assert call(west.front("broker-b").address, None, 25, {}, b"brokerPermission=4").code == 0
-    until("the read-only route", lambda: b'"perm":4' in call(east.names.address, None, 105, {"topic": "B"}).body)
+    with west.session("broker-b") as client:
+        client.configure("brokerPermission=4")
+    until("the read-only route",
+          lambda: b'"perm":4' in call_once(east.names.address, None, Request.GET_ROUTEINFO_BY_TOPIC, topic="B").body)
     # A primary that has lost its disks waits, and does not replace the standby's data.
     wipe(west.front())
     west.await_problem("promote the one that has the data")
-    east.wait("the promotion", lambda: east.ask("promote", acceptLoss="true").code == 0)
+    east.wait("the promotion", lambda: east.accepts("promote", acceptLoss="true"))
     check_acked(east.group.leader(), "T", acked)
     west.wait("the copy", lambda: west.status().get("state") == "following")
 
 
 @test("standby.users-keep-their-rights-at-both-sites", speed=Speed.LONG)
 def users(context):
-    east, west = two_sites(context, "authenticationEnabled=true", "authorizationEnabled=true", FIRST_USER, MEMBERS, user=ADMIN)
+    east, west = two_sites(context, *SECURED, user=ADMIN)
     old, new = east.front().address, west.front().address
-    assert call(old, ADMIN, 3001, {"username": "alice"}, b'{"password":"alice-password"}').code == 0
-    rule = {"resource": "Topic:Orders", "actions": ["Pub"], "decision": "Allow"}
-    rules = json.dumps({"policies": [{"policyType": "Custom", "entries": [rule]}]}).encode()
-    assert call(old, ADMIN, 3006, {"subject": "User:alice"}, rules).code == 0
-    assert call(old, ADMIN, 310, send_ext("Orders", 0), b"first").code == 0
+    with east.session() as admin:
+        admin.must(Request.AUTH_CREATE_USER, {"password": ALICE[1]}, username=ALICE[0])
+        policy = {"policyType": "Custom", "entries": rules("Allow", "Pub", "Topic:Orders")}
+        admin.must(Request.AUTH_CREATE_ACL, {"policies": [policy]}, subject="User:alice")
+        admin.send_bytes("Orders", b"first")
     west.take_over_from(east)
     for address in (old, new):
-        assert call(address, ALICE, 310, send_ext("Orders", 0), b"allowed").code == 0
-        assert call(address, ALICE, 310, send_ext("Secret", 0), b"denied").code == REFUSED
-        assert call(address, None, 310, send_ext("Orders", 0), b"denied").code == REFUSED
-        assert call(address, ALICE, 290026, {"action": "switch", "to": "east"}).code == REFUSED
+        with Session(address, ALICE) as alice, Session(address) as anonymous:
+            alice.send_bytes("Orders", b"allowed")
+            assert alice.try_send("Secret", b"denied").code == Response.NO_PERMISSION
+            assert anonymous.try_send("Orders", b"denied").code == Response.NO_PERMISSION
+            assert alice.call(Request.GANTRY_CHANGE_SITE, action="switch", to="east").code == Response.NO_PERMISSION
         for user in (None, ADMIN, ("member", "member-password")):
-            assert call(address, user, 290024, {"begin": "0", "end": "0"}).code == REFUSED
+            assert call_once(address, user, Request.GANTRY_OPEN_FEED, begin=0, end=0).code == Response.NO_PERMISSION
     east.kill()
     east.group.members[0].settings.append("authorizationEnabled=false")
     assert "weaker access control" in start_error(east.group.members[0])
@@ -232,8 +231,8 @@ def rolled_back(context):
 
     def run_term(body):
         primary.start()
-        with primary.connect() as client:
-            send(client, "T", body)
+        with Session(primary.address) as client:
+            client.send_bytes("T", body)
 
     run_term(b"old 1")
     primary.stop()
@@ -258,45 +257,55 @@ def closed(context):
     primary, standby = east.front().address, west.front().address
     filled(east.front(), 10)
     west.await_copy_of(east)
-    reads = ((11, pull_ext("T", 0, 0)), (3004, {"username": "admin"}), (290003, {"position": "0", "bytes": "8"}))
-    assert call(primary, ADMIN, 25, {}, b"anonymousAllowed=false").code == 0
+    reads = {
+        Request.PULL_MESSAGE: pull_ext("T", 0, 0),
+        Request.AUTH_GET_USER: {"username": "admin"},
+        Request.GANTRY_READ_LOG: {"position": 0, "bytes": 8},
+    }
+
+    def read_at_the_standby(user, code=Request.PULL_MESSAGE):
+        return call_once(standby, user, code, **reads[code]).code
+
+    with Session(primary, ADMIN) as admin:
+        admin.configure("anonymousAllowed=false")
     west.await_problem("weaker access control")
-    assert call(standby, None, *reads[0]).code == NOT_AVAILABLE
-    assert {call(standby, ADMIN, *read).code for read in reads} == {NOT_AVAILABLE}
-    assert call(standby, ADMIN, 25, {}, b"anonymousAllowed=false").code == 0
+    assert read_at_the_standby(None) == Response.SERVICE_NOT_AVAILABLE
+    assert {read_at_the_standby(ADMIN, code) for code in reads} == {Response.SERVICE_NOT_AVAILABLE}
+    with Session(standby, ADMIN) as admin:
+        admin.configure("anonymousAllowed=false")
     west.await_state("following")
-    assert {call(standby, ADMIN, *read).code for read in reads} == {0}
+    assert {read_at_the_standby(ADMIN, code) for code in reads} == {Response.SUCCESS}
     east.kill()
-    west.wait("the standby to reject pulls", lambda: call(standby, ADMIN, *reads[0]).code == NOT_AVAILABLE)
+    west.wait("the standby to reject pulls", lambda: read_at_the_standby(ADMIN) == Response.SERVICE_NOT_AVAILABLE)
     west.promote()
-    assert call(standby, ADMIN, *reads[0]).code == 0
+    assert read_at_the_standby(ADMIN) == Response.SUCCESS
 
 
 @test("standby.a-crash-after-a-rejoin-brings-back-no-old-queue-ends", speed=Speed.LONG)
 def crash_after_rejoin(context):
     east, west = two_sites(context)
     old = east.front()
-    with old.connect() as client:
-        send(client, "T", b"shared")
+    with Session(old.address) as client:
+        client.send_bytes("T", b"shared")
     west.await_copy_of(east)
     west.kill()
-    with old.connect() as client:
-        send(client, "T", b"surplus")
+    with Session(old.address) as client:
+        client.send_bytes("T", b"surplus")
     old.stop()
     west.start()
     west.promote()
-    with west.group.leader().connect() as client:
-        send(client, "other", bytes(100_000))  # the new log is longer than the old one
+    with Session(west.group.leader().address) as client:
+        client.send_bytes("other", bytes(100_000))  # the new log is longer than the old one
     west.front().stop()  # and so is the snapshot that it now writes
     west.start()
-    with west.group.leader().connect() as client:
+    with Session(west.group.leader().address) as client:
         old.start()
         east.await_state("fenced")
         east.change("rejoin", "following")
         east.await_copy_of(west)
         old.kill()
         old.start()
-        send(client, "T", b"new")
+        client.send_bytes("T", b"new")
     east.take_over_from(west)
     assert read_queue(old, "T", 0) == {0: b"shared", 1: b"new"}
 

@@ -5,19 +5,21 @@ import json
 import os
 
 from harness.broker import read_queue
+from harness.codes import Request, Response
 from harness.runner import test
-from harness.tiered_sets import PLACE, Site, offload, purge, recovery_point, send, status, uploads
+from harness.session import Session
+from harness.tiered_sets import PLACE, Site, offload, purge, recovery_point, status, uploads
 from harness.tool import gantry
 from harness.wait import until
 
 
 def filled(site):
     broker, sent = site.started("tierDeleteAfter=0"), {"orders": [], "clicks": []}
-    with broker.connect() as client:
+    with Session(broker.address) as client:
         for _ in range(20):
             for topic, size in (("orders", 100), ("clicks", 100_000)):
                 sent[topic].append(os.urandom(size))
-                send(client, topic, sent[topic][-1])
+                client.send_bytes(topic, sent[topic][-1])
     offload(broker)
     uploads(broker)
     return broker, sent
@@ -91,9 +93,9 @@ def damaged(context):
     site.tool("backup", whole, "--verify")
     assert upload in site.tool("backup", local, "--verify", status=1).stdout
     assert site.restored(source=(local,)).report["missingSegments"] == [upload]
-    with broker.connect() as client:
+    with Session(broker.address) as client:
         for name in ("owner", f"{upload}/../../../owner", f"{upload}/..", upload):
-            assert "no such segment" in client.call(290018, {"object": name, "at": "0", "bytes": "1"}).remark
+            assert "no such segment" in client.call(Request.GANTRY_READ_SEGMENT, object=name, at=0, bytes=1).remark
 
 
 @test("tier-backup.the-destination-and-the-tier-have-their-own-servers")
@@ -123,9 +125,10 @@ def past_retention(context):
     purge(copy, "clicks")  # its rewrite follows a round of expiry
     until("the rewrite", lambda: status(copy)["storedBytes"] < 100_000)
     assert messages(copy)["orders"] == sent["orders"]
-    with copy.connect() as client:
-        assert client.call(25, {}, b"tierDeleteAfter=0").code == 0
-        until("the expiry", lambda: client.call(329, {}).code == 0 and not messages(copy)["orders"])
+    with Session(copy.address) as client:
+        client.configure("tierDeleteAfter=0")
+        until("the expiry",
+              lambda: client.call(Request.DELETE_EXPIRED_COMMITLOG).code == Response.SUCCESS and not messages(copy)["orders"])
 
 
 @test("tier-backup.a-run-never-deletes-a-later-one")

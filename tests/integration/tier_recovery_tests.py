@@ -7,14 +7,15 @@ import time
 
 from doctor_tests import findings
 from harness.broker import check_acked, read_queue
+from harness.codes import Response
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
-from harness.tiered_sets import (
-    FILE_BYTES, HALF, PLACE, Site, end_transaction, fill_files, log_of, offload, purge, recovery_point, send, status, uploads,
-)
+from harness.session import HALF, Session
+from harness.tiered_sets import FILE_BYTES, PLACE, Site, fill_files, log_of, offload, purge, recovery_point, status, uploads
 from harness.tool import gantry
+from harness.transactions import COMMIT, ROLLBACK
 from harness.wait import until
-from tier_tests import loaded, open_deleted_files, topic_ext
+from tier_tests import loaded, open_deleted_files
 
 TAKES_OVER = ("tierTakeOver=true", "tierDeleteAfter=2")
 
@@ -28,22 +29,21 @@ def uploaded(broker):
 def pending(context):
     site, settings = Site(context), ("tierLocalTime=1h", "dedupWindow=1h", "recallMessageEnable=true")
     broker = site.started(*settings)
-    with broker.connect() as client:
-        assert client.call(17, {**topic_ext("once"), "attributes": "+dedup=true"}).code == 0
-        first = send(client, "once", b"first", "IDEMPOTENCY_KEY\1k\2")
-        halves = [send(client, "half", b"half %d" % n, HALF) for n in range(3)]
-        assert end_transaction(client, halves[0]) == 0
-        send(client, "timer", b"past", "TIMER_DELAY_MS\x011\2")
+    with Session(broker.address) as client:
+        client.create_topic("once", "+dedup=true")
+        first = client.send_bytes("once", b"first", IDEMPOTENCY_KEY="k")
+        halves = [client.send_bytes("half", b"half %d" % n, **HALF) for n in range(3)]
+        assert client.try_end_transaction(halves[0]).code == Response.SUCCESS
+        client.send_bytes("timer", b"past", TIMER_DELAY_MS="1")
         until("a timer", lambda: read_queue(broker, "timer", 0))
-        recalled = send(client, "timer", b"recalled", "TIMER_DELAY_SEC\x0115\2UNIQ_KEY\1AB\2")
-        recall = {"producerGroup": "it_producer", "topic": "timer", "recallHandle": recalled["recallHandle"]}
-        assert client.call(370, recall).code == 0
-        send(client, "timer", b"timer", "TIMER_DELAY_SEC\x0116\2")
+        recalled = client.send_bytes("timer", b"recalled", TIMER_DELAY_SEC="15", UNIQ_KEY="AB")
+        client.recall("timer", recalled)
+        client.send_bytes("timer", b"timer", TIMER_DELAY_SEC="16")
         delayed = [b"%d" % n + bytes(300_000) for n in range(16)]  # more than one piece
         for body in delayed:
-            send(client, "delayed", body, "DELAY\x0118\2")
+            client.send_bytes("delayed", body, DELAY="18")
         fill_files(broker, 3)
-        send(client, "delayed", b"last", "DELAY\x0118\2")
+        client.send_bytes("delayed", b"last", DELAY="18")
     for _ in range(2):
         uploaded(broker)
         broker.stop()
@@ -61,11 +61,12 @@ def pending(context):
     group.converge()
     assert group.ask_leader("POST", f"/v1/raft/transfer?target={group.uuid(joined)}")[0] == 200
     until("the new member to lead", lambda: group.leader() is joined)
-    with joined.connect() as client:
-        assert send(client, "once", b"again", "IDEMPOTENCY_KEY\1k\2")["msgId"] == first["msgId"]
-        assert send(client, "once", b"second")["queueOffset"] == "1"
-        outcomes = ((halves[0], 8), (halves[1], 12), (halves[1], 8), (halves[2], 8), (halves[2], 8))
-        assert [end_transaction(client, *outcome) for outcome in outcomes] == [0, 0, 1, 0, 0]
+    with Session(joined.address) as client:
+        assert client.send_bytes("once", b"again", IDEMPOTENCY_KEY="k")["msgId"] == first["msgId"]
+        assert client.send_bytes("once", b"second")["queueOffset"] == "1"
+        outcomes = ((halves[0], COMMIT), (halves[1], ROLLBACK), (halves[1], COMMIT), (halves[2], COMMIT), (halves[2], COMMIT))
+        codes = [client.try_end_transaction(*outcome).code for outcome in outcomes]
+        assert codes == [Response.SUCCESS, Response.SUCCESS, Response.SYSTEM_ERROR, Response.SUCCESS, Response.SUCCESS]
     for topic, wanted in (("half", [b"half 0", b"half 2"]), ("delayed", [*delayed, b"last"]), ("timer", [b"past", b"timer"])):
         until(topic, lambda topic=topic, wanted=wanted: list(read_queue(joined, topic, 0).values()) == wanted)
 
@@ -78,9 +79,9 @@ def newest_lineage(site):
 def small(context):
     site, names = Site(context), NameServer(context)
     broker = site.started("tierDeleteAfter=0", f"namesrvAddr={names.address}")
-    with broker.connect() as client:
+    with Session(broker.address) as client:
         for n in range(16):
-            send(client, "T", b"%2000d" % n)
+            client.send_bytes("T", b"%2000d" % n)
             recovery_point(broker)
     assert max(body.count(b"crc") for body in site.objects("/points/").values()) <= 6
     until("old pieces to go", lambda: len(site.objects("/recovery/")) <= 7)
@@ -154,8 +155,8 @@ def returning(context):
     original.start()
     until("the refusal", lambda: "has taken it over" in status(original)["error"])
     until("the second to notice", lambda: "is running again" in status(second)["ownership"])
-    with second.connect() as client:
-        assert client.call(25, {}, b"tierDeleteAfter=0").code == 0
+    with Session(second.address) as client:
+        client.configure("tierDeleteAfter=0")
     for _ in range(3):
         fill_files(second, 1)
         uploaded(second)
@@ -168,8 +169,8 @@ def returning(context):
 def copied_store(context):
     site = Site(context)
     original = site.started()
-    with original.connect() as client:
-        send(client, "T", os.urandom(300_000))
+    with Session(original.address) as client:
+        client.send_bytes("T", os.urandom(300_000))
     offload(original)
     original.stop()
     (twin,) = site.group("tierDeleteAfter=0").members

@@ -13,9 +13,10 @@ from harness.broker import check_acked, pull, send_ext
 from harness.disk import SmallDisk
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
+from harness.session import READER, Session
 from harness.sites import Site, surplus_of, two_sites
 from harness.stores import filled
-from harness.tiered_sets import FAILURES, PLACE, SETTINGS, log_of, send, trim_beyond, uploads
+from harness.tiered_sets import FAILURES, PLACE, SETTINGS, log_of, trim_beyond, uploads
 from harness.tool import gantry
 from harness.wait import until
 from wire import remoting
@@ -123,8 +124,8 @@ def older_copy(context):
     filled(primary, 700)
     trim_beyond(primary, 0)
     until("the standby to trim its log", lambda: log_of(standby)["begin"] > 0, 60)
-    with primary.connect() as client:
-        send(client, "T", b"only at the standby")
+    with Session(primary.address) as client:
+        client.send_bytes("T", b"only at the standby")
     west.await_copy_of(east)
     east.kill()
     west.kill()
@@ -161,12 +162,12 @@ def retries(context):
     old.create_topic("T")
 
     def fail(client, topic, index, group, level=1):
-        record = until("the message", lambda: remoting.decode_records(pull(client, topic, 0, index).body))[0]
-        assert client.call(36, {"offset": str(record["physicalOffset"]), "group": group, "delayLevel": str(level)}).code == 0
+        record = until("the message", lambda: remoting.decode_records(client.try_pull(topic, READER, offset=index).body))[0]
+        client.send_back(group, record["physicalOffset"], level)
 
-    with old.connect() as client:
+    with Session(old.address) as client:
         for body in b"twice", b"dead":
-            send(client, "T", body)
+            client.send_bytes("T", body)
         west.await_copy_of(east)
         west.kill()
         fail(client, "T", 0, "svc_T")

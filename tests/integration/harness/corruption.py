@@ -2,13 +2,16 @@
 """Corrupts the files of a store, and checks what consumers get afterwards."""
 import random
 
-from harness.broker import Load, offsets_and_bodies, pull
+from harness.broker import Load, offsets_and_bodies
+from harness.codes import Response
+from harness.session import READER, Session
 from harness.tiered_sets import FAILURES, FILE_BYTES, SETTINGS
 from harness.wait import until
 
 PAGE, ENTRY, COUNT = 4096, 20, 500
 ZEROS, GARBAGE = bytes(PAGE), random.Random(1).randbytes(PAGE)
 ERRORS = (*FAILURES, "reading a consume queue failed", "reading the log failed", "the log that a lagging member needs")
+GOES_ON = (Response.SUCCESS, Response.PULL_RETRY_IMMEDIATELY, Response.PULL_OFFSET_MOVED)
 
 
 def tiered_settings(context):
@@ -46,11 +49,11 @@ def check_consumer(member, topic, acked):
 
     def has_ended():
         nonlocal offset
-        while (answer := pull(client, topic, 0, offset)).code in (0, 20, 21):
+        while (answer := client.try_pull(topic, READER, offset=offset)).code in GOES_ON:
             found.update({(0, at): body for at, body in offsets_and_bodies(answer.body)})
             offset = int(answer.ext["nextBeginOffset"])
-        return answer.code == 19 and offset >= int(answer.ext["maxOffset"])
+        return answer.code == Response.PULL_NOT_FOUND and offset >= int(answer.ext["maxOffset"])
 
-    with member.connect() as client:
+    with Session(member.address) as client:
         until(f"the end of {topic}", has_ended)
     assert found == dict(acked.items()), f"{topic}: {len(found)} of {len(acked)} messages"

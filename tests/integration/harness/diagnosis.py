@@ -5,8 +5,8 @@ import json
 import os
 import time
 
-import request_codes as codes
 from harness.broker import free_port, send_ext
+from harness.codes import Request
 from harness.namesrv import NameServer
 from harness.session import Session
 from harness.tenants import ADMIN, USERS
@@ -37,7 +37,7 @@ class Consumer(Session):
             "consumeFromWhere": "CONSUME_FROM_FIRST_OFFSET",
             "subscriptionDataSet": subscriptions,
         }
-        self.must(codes.HEART_BEAT, {"clientID": self.id, "consumerDataSet": [consumer]})
+        self.must(Request.HEART_BEAT, {"clientID": self.id, "consumerDataSet": [consumer]})
         return self
 
     def leave(self):
@@ -47,17 +47,17 @@ class Consumer(Session):
         return remoting.decode_records(self.ask(PULL, topic, self.group, queueOffset=offset, **fields).body)
 
     def commit(self, topic, offset):
-        self.must(codes.UPDATE_CONSUMER_OFFSET, consumerGroup=self.group, topic=topic, queueId=0, commitOffset=offset)
+        self.must(Request.UPDATE_CONSUMER_OFFSET, consumerGroup=self.group, topic=topic, queueId=0, commitOffset=offset)
 
     def fail_all(self, topic):
         records = self.pull(topic)
         for record in records:
-            self.must(codes.CONSUMER_SEND_MSG_BACK, group=self.group, offset=record["physicalOffset"], delayLevel=18)
+            self.must(Request.CONSUMER_SEND_MSG_BACK, group=self.group, offset=record["physicalOffset"], delayLevel=18)
         self.commit(topic, len(records))
 
     def pop(self, topic, invisible_ms):
         """Returns the receipts."""
-        response = self.ask(codes.POP_MESSAGE, topic, self.group, invisibleTime=invisible_ms, pollTime=1000)
+        response = self.ask(Request.POP_MESSAGE, topic, self.group, invisibleTime=invisible_ms, pollTime=1000)
         offsets = [record["queueOffset"] for record in remoting.decode_records(response.body)]
         return [
             {"offset": offset, "extraInfo": f"{offsets[0]} {response.ext['popTime']} {invisible_ms} 0 0 broker-a 0 {offset}"}

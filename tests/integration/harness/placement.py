@@ -6,13 +6,13 @@ import os
 import time
 
 from harness.broker import free_port
+from harness.codes import Request
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.operator import ObjectServer, Operator
 from harness.session import Session
 from harness.tool import gantry
 from harness.wait import until
-from wire import remoting
 
 READ, READ_WRITE = 4, 6
 # Every group without an offset would start at the end, as after much traffic.
@@ -39,8 +39,8 @@ class Sets:
         until(f"{name} to register", lambda: name in self.leaders())
 
     def leaders(self):
-        with remoting.Connection(self.names.address, 20) as names:
-            table = remoting.lenient_json(names.call(106).body)["brokerAddrTable"]
+        with Session(self.names.address) as names:
+            table = names.fetch(Request.GET_BROKER_CLUSTER_INFO)["brokerAddrTable"]
         return {name: data["brokerAddrs"]["0"] for name, data in table.items() if "0" in data["brokerAddrs"]}
 
     def __getitem__(self, name):
@@ -59,10 +59,8 @@ class Sets:
 
     def route(self, topic):
         """The permission by set."""
-        with remoting.Connection(self.names.address, 20) as names:
-            answer = names.call(105, {"topic": topic})
-        queues = remoting.lenient_json(answer.body)["queueDatas"] if answer.code == 0 else []
-        return {data["brokerName"]: data["perm"] for data in queues}
+        with Session(self.names.address) as names:
+            return names.permissions_by_set(topic)
 
     def start_operator(self, names, *settings):
         """Replaces the running one, as a change of the chart's values does."""
@@ -108,11 +106,3 @@ class Sets:
 
     def status(self, topic):
         return self.api.objects[self.key(topic)].get("status", {})
-
-
-def commit(client, group, offset, topic="orders"):
-    client.must(15, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
-
-
-def offset_of(client, group, topic="orders"):
-    return client.call(14, consumerGroup=group, topic=topic, queueId=0).ext.get("offset")

@@ -5,8 +5,8 @@ import functools
 import itertools
 import os
 
-import request_codes as codes
 from harness.broker import free_port, send_ext
+from harness.codes import Request
 from harness.namesrv import NameServer
 from harness.session import CLIENT, Session
 from harness.tenants import ADMIN, USERS
@@ -80,8 +80,8 @@ class Stage:
 
         end = log()["end"]
         for _ in range(12):
-            self.root.must(codes.SEND_MESSAGE, bytes(FILE_BYTES // 3 - 2000), **send_ext("filler", 0))
-        until("the trim", lambda: self.root.must(codes.DELETE_EXPIRED_COMMITLOG) and log()["begin"] >= end)
+            self.root.must(Request.SEND_MESSAGE_V2, bytes(FILE_BYTES // 3 - 2000), **send_ext("filler", 0))
+        until("the trim", lambda: self.root.must(Request.DELETE_EXPIRED_COMMITLOG) and log()["begin"] >= end)
 
 
 class Queue:
@@ -105,11 +105,11 @@ class Queue:
         part = {"gen": 0, "queueId": 0, "bname": "broker-a", "logicOffset": 0, "startOffset": 0, "endOffset": -1}
         mapping = {"topic": self.topic, "scope": "__global__", "totalQueues": 4, "bname": "broker-a", "epoch": 1}
         fields = {"topic": self.topic, "readQueueNums": 1, "writeQueueNums": 1, "perm": 6, "topicFilterType": "SINGLE_TAG"}
-        self.stage.root.must(codes.UPDATE_AND_CREATE_STATIC_TOPIC, {**mapping, "hostedQueues": {self.id: [part]}}, **fields)
+        self.stage.root.must(Request.UPDATE_AND_CREATE_STATIC_TOPIC, {**mapping, "hostedQueues": {self.id: [part]}}, **fields)
 
     def create_group(self):
         attributes = {"+lite.bind.topic": self.topic} if self.is_lite else {}
-        self.stage.root.must(codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {"groupName": self.group, "attributes": attributes})
+        self.stage.root.must(Request.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {"groupName": self.group, "attributes": attributes})
 
     def ask(self, code, *harmless, **fields):
         return accepted(self.stage.session.ask(code, self.name, self.group, **fields), *harmless)
@@ -124,7 +124,7 @@ class Queue:
                 accepted(self.stage.client.call("SendMessage", messages=[one]))
                 continue
             text = remoting.properties_text({"KEYS": body, **properties, **({"__LITE_TOPIC": "chat"} if self.is_lite else {})})
-            accepted(self.stage.session.call(codes.SEND_MESSAGE, body.encode(), **send_ext(self.topic, self.id, text)))
+            accepted(self.stage.session.call(Request.SEND_MESSAGE_V2, body.encode(), **send_ext(self.topic, self.id, text)))
 
     def pop(self, protocol=None):
         """The bodies of one response, which are acknowledged."""
@@ -152,13 +152,13 @@ class Queue:
                 "topic": self.topic,
                 "liteTopicSet": ["chat"],
             }
-            accepted(session.call(codes.LITE_SUBSCRIPTION_CTL, {"subscriptionSet": [one]}))
-        code = codes.POP_LITE_MESSAGE if self.is_lite else codes.POP_MESSAGE
+            accepted(session.call(Request.LITE_SUBSCRIPTION_CTL, {"subscriptionSet": [one]}))
+        code = Request.POP_LITE_MESSAGE if self.is_lite else Request.POP_MESSAGE
         fields = {"queueId": -1, "invisibleTime": 600_000, "bornTime": 0}  # the broker's clock may be days ahead
         response = accepted(session.ask(code, self.source, self.group, **fields), *NOTHING_THERE)
         records = remoting.decode_records(response.body)
         for record in records:
             offset = record["properties"].get("INNER_MULTI_QUEUE_OFFSET", record["queueOffset"])
             receipt = f"{offset} {response.ext['popTime']} 600000 0 0 broker-a 0 {offset}"
-            self.ask(codes.ACK_MESSAGE, offset=offset, extraInfo=receipt)
+            self.ask(Request.ACK_MESSAGE, offset=offset, extraInfo=receipt)
         return [record["body"].decode() for record in records]

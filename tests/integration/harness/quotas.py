@@ -1,18 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Sets quotas with raw requests."""
 
-import json
-
+from harness.codes import Request, Response
+from harness.session import call_once
 from harness.wait import until
-from wire import remoting
-
-SET_QUOTA = 290011
 
 
 def put(broker, kind, name, user=None, **limits):
-    with remoting.Connection(broker.address, user=user) as client:
-        return client.call(SET_QUOTA, {}, json.dumps({"kind": kind, "name": name, "limits": limits}).encode())
+    return call_once(broker.address, user, Request.GANTRY_SET_QUOTA, {"kind": kind, "name": name, "limits": limits})
 
 
 def limit(broker, *arguments, **limits):
-    until("the feature level", lambda: put(broker, *arguments, **limits).code == 0)
+    until("the feature level", lambda: put(broker, *arguments, **limits).code == Response.SUCCESS)

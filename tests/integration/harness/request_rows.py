@@ -6,7 +6,9 @@ import struct
 from pathlib import Path
 
 from harness.broker import send_ext
+from harness.codes import Request, Response
 from harness.session import CLIENT, KEY, LITE, MESSAGE_ID, TAG
+from harness.transactions import COMMIT
 from rpc.client import message, time_of
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -14,9 +16,15 @@ ROOT = Path(__file__).resolve().parents[3]
 # A request names a topic and a group, and may refer to a stored record and a recall handle.
 Target = collections.namedtuple("Target", "topic group record handle")
 # `served` is the response code with which the handler answers a super user. It shows that the row is well-formed.
-Row = collections.namedtuple("Row", "code fields body served", defaults=({}, None, 0))
-BY_POSITION = (33, 36, 37, 309, 323, "EndTransaction", "ForwardMessageToDeadLetterQueue", "message")
-OF_LITES = (200070, 200071, 200075, 200076, 200077, 200078, 200079, "SyncLiteSubscription")
+Row = collections.namedtuple("Row", "code fields body served", defaults=({}, None, Response.SUCCESS))
+BY_POSITION = (
+    Request.VIEW_MESSAGE_BY_ID, Request.CONSUMER_SEND_MSG_BACK, Request.END_TRANSACTION, Request.CONSUME_MESSAGE_DIRECTLY,
+    Request.RESUME_CHECK_HALF_MESSAGE, "EndTransaction", "ForwardMessageToDeadLetterQueue", "message",
+)
+OF_LITES = (
+    Request.POP_LITE_MESSAGE, Request.LITE_SUBSCRIPTION_CTL, Request.GET_PARENT_TOPIC_INFO, Request.GET_LITE_TOPIC_INFO,
+    Request.GET_LITE_CLIENT_INFO, Request.GET_LITE_GROUP_INFO, Request.TRIGGER_LITE_DISPATCH, "SyncLiteSubscription",
+)
 
 
 def offset_id(record):
@@ -43,91 +51,111 @@ def broker_rows(target):
     config = {"readQueueNums": 2, "writeQueueNums": 2, "perm": 6, "topicFilterType": "SINGLE_TAG"}
     rules = {"policies": [{"entries": [{"resource": "*", "actions": ["All"], "decision": "Allow"}]}]}
     user = {"username": "other", "subject": "User:other"}
-    without_fields = (11, 361, 200052, 200054, 200050, 200055, 14, 21, 26, 28, 29, 30, 31, 32, 43, 45, 60, 61, 201, 202, 208, 300,
-                      303, 305, 308, 317, 328, 343, 345, 351, 352, 402, 907, 3005, 3010, 200074, 200075, 200078, 290009, 290012)
+    without_fields = (
+        Request.PULL_MESSAGE, Request.LITE_PULL_MESSAGE, Request.PEEK_MESSAGE, Request.NOTIFICATION, Request.POP_MESSAGE,
+        Request.POLLING_INFO, Request.QUERY_CONSUMER_OFFSET, Request.GET_ALL_TOPIC_CONFIG, Request.GET_BROKER_CONFIG,
+        Request.GET_BROKER_RUNTIME_INFO, Request.SEARCH_OFFSET_BY_TIMESTAMP, Request.GET_MAX_OFFSET, Request.GET_MIN_OFFSET,
+        Request.GET_EARLIEST_MSG_STORETIME, Request.GET_ALL_CONSUMER_OFFSET, Request.GET_ALL_DELAY_OFFSET,
+        Request.GET_TIMER_CHECK_POINT, Request.GET_TIMER_METRICS, Request.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+        Request.GET_TOPIC_STATS_INFO, Request.GET_CONSUME_STATS, Request.QUERY_TOPIC_CONSUME_BY_WHO,
+        Request.QUERY_CONSUME_TIME_SPAN, Request.GET_SYSTEM_TOPIC_LIST_FROM_BROKER, Request.QUERY_CORRECTION_OFFSET,
+        Request.GET_BROKER_CONSUME_STATS, Request.GET_ALL_PRODUCER_INFO, Request.QUERY_TOPICS_BY_CONSUMER,
+        Request.QUERY_SUBSCRIPTION_BY_CONSUMER, Request.GET_TOPIC_CONFIG, Request.GET_SUBSCRIPTIONGROUP_CONFIG,
+        Request.GET_ALL_MESSAGE_REQUEST_MODE, Request.GET_BROKER_HA_STATUS, Request.AUTH_LIST_USER, Request.AUTH_LIST_ACL,
+        Request.GET_BROKER_LITE_INFO, Request.GET_PARENT_TOPIC_INFO, Request.GET_LITE_GROUP_INFO, Request.GANTRY_GET_TIER_STATUS,
+        Request.GANTRY_GET_QUOTAS, Request.GET_CONSUMER_LIST_BY_GROUP, Request.GET_CONSUMER_CONNECTION_LIST,
+        Request.GET_PRODUCER_CONNECTION_LIST, Request.INVOKE_BROKER_TO_GET_CONSUMER_STATUS, Request.GET_CONSUMER_RUNNING_INFO,
+    )
     return [
         Row(
-            34,
+            Request.HEART_BEAT,
             body={
                 "clientID": CLIENT,
                 "producerDataSet": [{"groupName": "producers"}],
                 "consumerDataSet": [{"groupName": group, "subscriptionDataSet": [subscription]}],
             },
         ),
-        *map(Row, (*without_fields, 38, 203, 204, 223, 307)),
-        Row(11, {"consumerGroup": "TOOLS_CONSUMER"}),
-        Row(12, query),
-        Row(12, {**query, "key": TAG, "indexType": "T"}),
-        Row(12, {**query, "key": MESSAGE_ID, "_UNIQUE_KEY_QUERY": "true"}),
-        Row(33, {"offset": position}),
-        Row(309, {"msgId": offset_id(record)}),
-        Row(321, {"index": 0, "count": 32}),
-        Row(315, {"statsName": "GROUP_GET_NUMS", "statsKey": f"{topic}@nobody"}, served=1),
-        Row(46, body={"group": group, "subscriptionData": subscription}),
-        Row(400, body={"topic": topic, "consumerGroup": group, "clientId": CLIENT, "strategyName": "AVG"}),
-        Row(290007, {"topics": topic, "groups": group}),
-        Row(290003, {"position": 0, "bytes": 8192}),
-        Row(290004, {"end": -1, "offset": 0}),
-        Row(290018, {"object": "none/index", "at": 0, "bytes": 8}, served=1),
-        Row(290017, served=24),  # the group does not subscribe to its retry topic
-        Row(290019),
-        Row(290020, {"topic": ""}),
-        Row(290020, {"consumerGroup": ""}),
-        Row(290005, {"member": "none", "method": "GET", "path": "/v1/members"}, served=1),
-        Row(290001, {"method": "Heartbeat", "address": "127.0.0.1:1", "set": "broker-a", "leftMs": 3000}),
-        Row(3004, {"username": "admin"}),
-        Row(3009, user),
+        *map(Row, without_fields),
+        Row(Request.PULL_MESSAGE, {"consumerGroup": "TOOLS_CONSUMER"}),
+        Row(Request.QUERY_MESSAGE, query),
+        Row(Request.QUERY_MESSAGE, {**query, "key": TAG, "indexType": "T"}),
+        Row(Request.QUERY_MESSAGE, {**query, "key": MESSAGE_ID, "_UNIQUE_KEY_QUERY": "true"}),
+        Row(Request.VIEW_MESSAGE_BY_ID, {"offset": position}),
+        Row(Request.CONSUME_MESSAGE_DIRECTLY, {"msgId": offset_id(record)}),
+        Row(Request.QUERY_CONSUME_QUEUE, {"index": 0, "count": 32}),
+        Row(Request.VIEW_BROKER_STATS_DATA, {"statsName": "GROUP_GET_NUMS", "statsKey": f"{topic}@nobody"},
+            served=Response.SYSTEM_ERROR),
+        Row(Request.CHECK_CLIENT_CONFIG, body={"group": group, "subscriptionData": subscription}),
+        Row(Request.QUERY_ASSIGNMENT, body={"topic": topic, "consumerGroup": group, "clientId": CLIENT, "strategyName": "AVG"}),
+        Row(Request.GANTRY_GET_SUMMARIES, {"topics": topic, "groups": group}),
+        Row(Request.GANTRY_READ_LOG, {"position": 0, "bytes": 8192}),
+        Row(Request.GANTRY_READ_STATE, {"end": -1, "offset": 0}),
+        Row(Request.GANTRY_READ_SEGMENT, {"object": "none/index", "at": 0, "bytes": 8}, served=Response.SYSTEM_ERROR),
+        # the group does not subscribe to its retry topic
+        Row(Request.GANTRY_RESEND_DEAD_LETTER, served=Response.SUBSCRIPTION_NOT_EXIST),
+        Row(Request.GANTRY_GET_TRANSACTIONS),
+        Row(Request.GANTRY_GET_TRENDS, {"topic": ""}),
+        Row(Request.GANTRY_GET_TRENDS, {"consumerGroup": ""}),
+        Row(Request.GANTRY_ASK_MEMBER, {"member": "none", "method": "GET", "path": "/v1/members"}, served=Response.SYSTEM_ERROR),
+        Row(Request.GANTRY_GRPC_CALL, {"method": "Heartbeat", "address": "127.0.0.1:1", "set": "broker-a", "leftMs": 3000}),
+        Row(Request.AUTH_GET_USER, {"username": "admin"}),
+        Row(Request.AUTH_GET_ACL, user),
         Row(
-            200071,
+            Request.LITE_SUBSCRIPTION_CTL,
             body={
                 "subscriptionSet": [
                     {"action": "PARTIAL_ADD", "clientId": CLIENT, "group": group, "topic": topic, "liteTopicSet": [LITE]}
                 ]
             },
         ),
-        Row(200076, {"liteTopic": LITE}),
-        *map(Row, (200077, 200079, 200070)),
-        Row(200053, receipt),
-        Row(200051, receipt),
-        Row(200151, body={"acks": [{"c": group, "t": topic, "r": "0", "so": 0, "pt": record["popped"], "q": 0, "b": "AQ=="}]}),
-        Row(36, {"offset": position, "delayLevel": -1}),
-        Row(37, {"commitLogOffset": position, "tranStateTableOffset": record["queueOffset"], "commitOrRollback": 8}),
-        Row(323, {"msgId": offset_id(record)}, served=1),  # its transaction has not been given up
-        Row(370, {"recallHandle": handle}),
-        Row(10, send, b"sent"),
-        Row(310, send_ext(topic, 0, "INNER_MULTI_DISPATCH\1%LMQ%closed\2"), b"sent"),
-        Row(320, {**send_ext(topic, 0), "m": "true"}, struct.pack(">5i4sh", 26, 0, 0, 0, 4, b"sent", 0)),
-        Row(324, send, b"sent", served=1),  # stored, but nobody waits for it
-        Row(325, send_ext(topic, 0, reply), b"sent", served=1),
-        Row(41, body=locks),
-        Row(42, body=locks),
-        Row(15, {"commitOffset": 2}),
-        Row(314, {"srcGroup": group, "destGroup": "own-copy"}),
-        Row(314, {"srcGroup": "own", "destGroup": group}),
-        Row(222, {"timestamp": -1}),
-        Row(401, body={"topic": topic, "consumerGroup": group, "mode": "POP"}),
-        Row(353, {"readable": "false"}),
-        Row(25, body=b"fileReservedTime=11"),
-        *map(Row, (35, 306, 316, 329, 200056)),
-        Row(290010, {"upload": "none"}, served=1),
-        Row(290014, {"key": KEY}),
-        Row(290015, body=bytes([1, 1, 0, 0, 0, 0, 0, 0])),
-        Row(290016),
-        *(Row(code, served=16) for code in (290023, 290024, 290025)),  # only siteCredentials may
-        Row(290026, {"action": "rejoin"}, served=1),
-        Row(290027, {"file": "none", "offset": 0}, served=1),
-        Row(290013, served=1),
-        Row(290011, body={"kind": "topic", "name": topic, "limits": {"sendRate": 100000}}),
-        Row(3001, {"username": "new"}, {"password": "new"}),
-        Row(3002, user, {"password": "changed"}),
-        Row(3006, user, rules),
-        Row(3007, user, rules),
-        Row(3008, user),
-        Row(3003, user),
-        Row(17, config),
-        Row(18, body={"topicConfigList": [{"topicName": topic, **config}]}),
+        Row(Request.GET_LITE_TOPIC_INFO, {"liteTopic": LITE}),
+        *map(Row, (Request.GET_LITE_CLIENT_INFO, Request.TRIGGER_LITE_DISPATCH, Request.POP_LITE_MESSAGE)),
+        Row(Request.CHANGE_MESSAGE_INVISIBLETIME, receipt),
+        Row(Request.ACK_MESSAGE, receipt),
+        Row(Request.BATCH_ACK_MESSAGE,
+            body={"acks": [{"c": group, "t": topic, "r": "0", "so": 0, "pt": record["popped"], "q": 0, "b": "AQ=="}]}),
+        Row(Request.CONSUMER_SEND_MSG_BACK, {"offset": position, "delayLevel": -1}),
+        Row(Request.END_TRANSACTION,
+            {"commitLogOffset": position, "tranStateTableOffset": record["queueOffset"], "commitOrRollback": COMMIT}),
+        # its transaction has not been given up
+        Row(Request.RESUME_CHECK_HALF_MESSAGE, {"msgId": offset_id(record)}, served=Response.SYSTEM_ERROR),
+        Row(Request.RECALL_MESSAGE, {"recallHandle": handle}),
+        Row(Request.SEND_MESSAGE, send, b"sent"),
+        Row(Request.SEND_MESSAGE_V2, send_ext(topic, 0, "INNER_MULTI_DISPATCH\1%LMQ%closed\2"), b"sent"),
+        Row(Request.SEND_BATCH_MESSAGE, {**send_ext(topic, 0), "m": "true"}, struct.pack(">5i4sh", 26, 0, 0, 0, 4, b"sent", 0)),
+        Row(Request.SEND_REPLY_MESSAGE, send, b"sent", served=Response.SYSTEM_ERROR),  # stored, but nobody waits for it
+        Row(Request.SEND_REPLY_MESSAGE_V2, send_ext(topic, 0, reply), b"sent", served=Response.SYSTEM_ERROR),
+        Row(Request.LOCK_BATCH_MQ, body=locks),
+        Row(Request.UNLOCK_BATCH_MQ, body=locks),
+        Row(Request.UPDATE_CONSUMER_OFFSET, {"commitOffset": 2}),
+        Row(Request.CLONE_GROUP_OFFSET, {"srcGroup": group, "destGroup": "own-copy"}),
+        Row(Request.CLONE_GROUP_OFFSET, {"srcGroup": "own", "destGroup": group}),
+        Row(Request.INVOKE_BROKER_TO_RESET_OFFSET, {"timestamp": -1}),
+        Row(Request.SET_MESSAGE_REQUEST_MODE, body={"topic": topic, "consumerGroup": group, "mode": "POP"}),
+        Row(Request.UPDATE_AND_GET_GROUP_FORBIDDEN, {"readable": "false"}),
+        Row(Request.UPDATE_BROKER_CONFIG, body=b"fileReservedTime=11"),
+        *map(Row, (Request.UNREGISTER_CLIENT, Request.CLEAN_EXPIRED_CONSUMEQUEUE, Request.CLEAN_UNUSED_TOPIC,
+                   Request.DELETE_EXPIRED_COMMITLOG, Request.POP_ROLLBACK)),
+        Row(Request.GANTRY_DROP_SEGMENT, {"upload": "none"}, served=Response.SYSTEM_ERROR),
+        Row(Request.GANTRY_TRACE_MESSAGE, {"key": KEY}),
+        Row(Request.GANTRY_REPORT_HISTORY, body=bytes([1, 1, 0, 0, 0, 0, 0, 0])),
+        Row(Request.GANTRY_EXPLAIN_GROUP),
+        *(Row(code, served=Response.NO_PERMISSION)  # only siteCredentials may
+          for code in (Request.GANTRY_EXCHANGE_SITE_STATUS, Request.GANTRY_OPEN_FEED, Request.GANTRY_READ_FEED)),
+        Row(Request.GANTRY_CHANGE_SITE, {"action": "rejoin"}, served=Response.SYSTEM_ERROR),
+        Row(Request.GANTRY_READ_SURPLUS, {"file": "none", "offset": 0}, served=Response.SYSTEM_ERROR),
+        Row(Request.GANTRY_SKIP_CORRUPT, served=Response.SYSTEM_ERROR),
+        Row(Request.GANTRY_SET_QUOTA, body={"kind": "topic", "name": topic, "limits": {"sendRate": 100000}}),
+        Row(Request.AUTH_CREATE_USER, {"username": "new"}, {"password": "new"}),
+        Row(Request.AUTH_UPDATE_USER, user, {"password": "changed"}),
+        Row(Request.AUTH_CREATE_ACL, user, rules),
+        Row(Request.AUTH_UPDATE_ACL, user, rules),
+        Row(Request.AUTH_DELETE_ACL, user),
+        Row(Request.AUTH_DELETE_USER, user),
+        Row(Request.UPDATE_AND_CREATE_TOPIC, config),
+        Row(Request.UPDATE_AND_CREATE_TOPIC_LIST, body={"topicConfigList": [{"topicName": topic, **config}]}),
         Row(
-            513,
+            Request.UPDATE_AND_CREATE_STATIC_TOPIC,
             config,
             {
                 "topic": topic,
@@ -140,16 +168,28 @@ def broker_rows(target):
                 },
             },
         ),
-        Row(200, body={"groupName": group, "retryMaxTimes": 3}),
-        Row(225, body={"groupConfigList": [{"groupName": group, "retryMaxTimes": 4}]}),
-        *map(Row, (290008, 215, 207)),
-        Row(5002, body={"topicList": [topic]}),
-        Row(5003, body={"groupNameList": [group]}),
+        Row(Request.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, body={"groupName": group, "retryMaxTimes": 3}),
+        Row(Request.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+            body={"groupConfigList": [{"groupName": group, "retryMaxTimes": 4}]}),
+        *map(Row, (Request.GANTRY_PURGE_TOPIC, Request.DELETE_TOPIC_IN_BROKER, Request.DELETE_SUBSCRIPTIONGROUP)),
+        Row(Request.DELETE_TOPIC_IN_BROKER_LIST, body={"topicList": [topic]}),
+        Row(Request.DELETE_SUBSCRIPTION_GROUP_LIST, body={"groupNameList": [group]}),
     ]
 
 
-NAMESRV_READS = (101, 105, 106, 206, 219, 224, 304, 311, 312, 313, 319, 901, 290022)
-NAMESRV_CHANGES = (100, 102, 103, 104, 205, 216, 217, 318, 322, 327, 904, 290006, 290021)
+NAMESRV_READS = (
+    Request.GET_KV_CONFIG, Request.GET_ROUTEINFO_BY_TOPIC, Request.GET_BROKER_CLUSTER_INFO,
+    Request.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, Request.GET_KVLIST_BY_NAMESPACE, Request.GET_TOPICS_BY_CLUSTER,
+    Request.GET_SYSTEM_TOPIC_LIST_FROM_NS, Request.GET_UNIT_TOPIC_LIST, Request.GET_HAS_UNIT_SUB_TOPIC_LIST,
+    Request.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST, Request.GET_NAMESRV_CONFIG, Request.GET_BROKER_MEMBER_GROUP,
+    Request.GANTRY_GET_SITES,
+)
+NAMESRV_CHANGES = (
+    Request.PUT_KV_CONFIG, Request.DELETE_KV_CONFIG, Request.REGISTER_BROKER, Request.UNREGISTER_BROKER,
+    Request.WIPE_WRITE_PERM_OF_BROKER, Request.DELETE_TOPIC_IN_NAMESRV, Request.REGISTER_TOPIC_IN_NAMESRV,
+    Request.UPDATE_NAMESRV_CONFIG, Request.QUERY_DATA_VERSION, Request.ADD_WRITE_PERM_OF_BROKER, Request.BROKER_HEARTBEAT,
+    Request.GANTRY_REGISTER_PART, Request.GANTRY_REPORT_SITE,
+)
 
 
 def grpc_rows(target):

@@ -9,14 +9,15 @@ from authority import Authority, served
 from wire import remoting
 
 from harness.broker import StartError, free_port
+from harness.codes import Request, Response
 from harness.group import Group
 from harness.link import Link
 from harness.namesrv import NameServer
+from harness.session import Session, call_once
 from harness.tool import gantry
 from harness.wait import until
 
 LINK = ("link", "link-password")
-GET_SITES, CHANGE_SITE, READ_SURPLUS = 290022, 290026, 290027
 SECONDS = 90
 
 
@@ -62,8 +63,7 @@ class Site:
         return self.sets["broker-a"]
 
     def listed(self):
-        with remoting.Connection(self.names.address) as connection:
-            return json.loads(connection.call(GET_SITES).body)["members"]
+        return json.loads(call_once(self.names.address, None, Request.GANTRY_GET_SITES).body)["members"]
 
     def status(self, name="broker-a"):
         """The report of the set's front, or an empty one."""
@@ -72,6 +72,10 @@ class Site:
     def front(self, name="broker-a"):
         address = until("a front", lambda: self.status(name))["address"]
         return next(member for member in self.sets[name].members if member.address == address)
+
+    def session(self, name="broker-a"):
+        """A new connection to the set's front."""
+        return Session(self.front(name).address, self.user)
 
     def wait(self, what, condition, seconds=SECONDS):
         try:
@@ -95,15 +99,22 @@ class Site:
                 self.wait("the copy", lambda g=group, m=member, end=end: g.node(m)["log"]["committed"] >= end)
 
     def ask(self, action, name="broker-a", **fields):
-        with remoting.Connection(self.front(name).address, user=self.user) as connection:
-            return connection.call(CHANGE_SITE, {"action": action, **fields})
+        return call_once(self.front(name).address, self.user, Request.GANTRY_CHANGE_SITE, action=action, **fields)
+
+    def accepts(self, action, **fields):
+        return self.ask(action, **fields).code == Response.SUCCESS
 
     def change(self, action, state, **fields):
         """Repeats the command until every set accepts it, and waits for this site's state."""
         for name in self.sets:
             responses = []
+
+            def is_accepted(name=name, responses=responses):
+                responses.append(self.ask(action, name, **fields))
+                return responses[-1].code == Response.SUCCESS
+
             try:
-                self.wait(action, lambda n=name, r=responses: r.append(self.ask(action, n, **fields)) or r[-1].code == 0)
+                self.wait(action, is_accepted)
             except AssertionError as error:
                 raise AssertionError(f"{responses[-1:]}: {error}") from None
         self.await_state(state)
@@ -146,9 +157,9 @@ def two_sites(context, *settings, sets=("broker-a",), linked=False, user=None, *
 
 def surplus_of(site):
     (name,), data = site.wait("the surplus", lambda: site.status().get("surplusFiles")), b""
-    with site.front().connect() as client:
-        assert client.call(READ_SURPLUS, {"file": "../raft/hardstate", "offset": "0"}).code != 0
-        while piece := client.call(READ_SURPLUS, {"file": name, "offset": str(len(data))}).body:
+    with site.session() as client:
+        assert client.call(Request.GANTRY_READ_SURPLUS, file="../raft/hardstate", offset=0).code != Response.SUCCESS
+        while piece := client.call(Request.GANTRY_READ_SURPLUS, file=name, offset=len(data)).body:
             data += piece
     return [record["body"] for record in remoting.decode_records(data) if record["topic"] == "T"]
 

@@ -2,7 +2,9 @@
 """Fills a broker's store, backs it up and restores it."""
 from harness.broker import Load
 from harness.group import Group
+from harness.session import Session
 from harness.tool import gantry
+from harness.wait import until
 
 NOBODY = "127.0.0.1:1"
 
@@ -29,3 +31,13 @@ def restored(context, place, *settings, **options):
     restore(place, group.members[0].store, **options)
     group.start()
     return group
+
+
+def delete_old_files(group, leader):
+    """Whoever needs the log from its first byte on needs a snapshot afterwards."""
+    def begins_later():
+        client.run_retention()
+        return group.node(leader)["log"]["begin"] > 0
+
+    with Session(leader.address) as client:
+        until("the first log files to be deleted", begins_later)

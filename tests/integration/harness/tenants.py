@@ -4,10 +4,10 @@ import json
 import time
 
 from harness.broker import free_port
+from harness.codes import Request
 from harness.namesrv import NameServer
-from harness.session import CLIENT, LITE, Session
+from harness.session import LITE, Session, position_of
 from harness.users import login, rules
-from wire import remoting
 
 MARKER = "TOP-SECRET"
 ADMIN = ("admin", f"{MARKER}-password")
@@ -46,7 +46,7 @@ class Tenants:
         for name, entries in {**RULES, "other": rules("Allow", "Get", "*")}.items():
             self.admin.create_user(name, entries)
         self.users = {name: Session(self.broker.address, login(name)) for name in RULES}
-        self.admin.must(290011, {"kind": "user", "name": "other", "limits": {"sendRate": 1000}})
+        self.admin.set_quota("user", "other", sendRate=1000)
         self.handles, self.records = {}, {}
         self._fill(SECRET, "chat-secret", "theirs", MARKER)
         self._fill(OWN, "chat-own", "own", "harmless")
@@ -56,8 +56,8 @@ class Tenants:
         admin.create_topic(topic)
         admin.create_topic(chat, "+message.type=LITE")
         for name in (group, "shared", "own-copy"):
-            admin.must(200, {"groupName": name})
-        admin.must(200, {"groupName": f"{group}-chat", "attributes": {"+lite.bind.topic": chat}})
+            admin.create_group(name)
+        admin.create_group(f"{group}-chat", attributes={"+lite.bind.topic": chat})
         admin.send(chat, text, **{"__LITE_TOPIC": LITE})
         first = admin.send(topic, text, INNER_MULTI_DISPATCH="%LMQ%open,%LMQ%closed" if topic == SECRET else "%LMQ%open")
         admin.send(topic, text)
@@ -65,11 +65,11 @@ class Tenants:
         admin.send(topic, text, TRAN_MSG="true", PGROUP="producers")
         self.handles[topic] = admin.send(topic, text, TIMER_DELIVER_MS=str(int(time.time() + 3600) * 1000))["recallHandle"]
         for level in (1, -1):
-            admin.must(36, group="shared", offset=int(first["msgId"][16:], 16), delayLevel=level)
+            admin.send_back("shared", position_of(first), level)
         admin.send("%RETRY%shared", text, RETRY_TOPIC=topic)
-        admin.must(15, consumerGroup="shared", topic=topic, queueId=0, commitOffset=1)
-        popped = admin.ask(200050, topic, group, maxMsgNums=1, invisibleTime=3600_000).ext["popTime"]
-        admin.must(41, self._lock(topic, group, CLIENT))
+        admin.commit_offset(topic, "shared", 1)
+        popped = admin.try_pop(topic, group, maxMsgNums=1, invisibleTime=3600_000).ext["popTime"]
+        admin.lock_queue(topic, group)
         self.records[topic] = []
         for place in (topic, chat, *HOLDERS):
             found = [record for record in admin.read(place) if record["body"] == text.encode()]
@@ -79,23 +79,21 @@ class Tenants:
                 for record in found
             ]
 
-    @staticmethod
-    def _lock(topic, group, client):
-        return {"consumerGroup": group, "clientId": client, "mqSet": [{"topic": topic, "brokerName": "broker-a", "queueId": 0}]}
-
     def forbidden_state(self):
         admin = self.admin
-        state = {code: admin.must(code).body for code in (26, 3005, 3010, 290012)}
+        tables = (Request.GET_BROKER_CONFIG, Request.AUTH_LIST_USER, Request.AUTH_LIST_ACL, Request.GANTRY_GET_QUOTAS)
+        state = {code: admin.must(code).body for code in tables}
         for topic in FORBIDDEN:
-            state[topic] = admin.ask(351, topic).body, admin.ask(11, topic).body
-        admin.must(314, srcGroup="nobody", destGroup="nobody-else")  # writes pending offsets to the log, which code 43 shows
-        offsets = remoting.lenient_json(admin.must(43).body)["offsetTable"]
+            state[topic] = admin.ask(Request.GET_TOPIC_CONFIG, topic).body, admin.try_pull(topic).body
+        admin.must(Request.CLONE_GROUP_OFFSET, srcGroup="nobody", destGroup="nobody-else")  # writes pending offsets to the log
+        offsets = admin.logged_offsets()
         state["offsets"] = {name: value for name, value in offsets.items() if name.startswith(FORBIDDEN) or "@theirs" in name}
-        state["group"] = admin.ask(352, "", "theirs").body, admin.ask(353, SECRET, "theirs").body
-        state["visible"] = admin.ask(200052, SECRET, "theirs").ext.get("msgOffsetInfo")
-        state["modes"] = SECRET.encode() in admin.must(402).body
-        state["lock"] = admin.must(41, self._lock(SECRET, "theirs", "rival")).body
-        admin.must(41, self._lock(SECRET, "theirs", CLIENT))  # it would expire
+        state["group"] = (admin.ask(Request.GET_SUBSCRIPTIONGROUP_CONFIG, "", "theirs").body,
+                          admin.ask(Request.UPDATE_AND_GET_GROUP_FORBIDDEN, SECRET, "theirs").body)
+        state["visible"] = admin.ask(Request.PEEK_MESSAGE, SECRET, "theirs").ext.get("msgOffsetInfo")
+        state["modes"] = SECRET.encode() in admin.must(Request.GET_ALL_MESSAGE_REQUEST_MODE).body
+        state["lock"] = admin.lock_queue(SECRET, "theirs", "rival").body
+        admin.lock_queue(SECRET, "theirs")  # it would expire
         for place in (*HOLDERS[:3], "%DLQ%own"):
             state[place] = [
                 record["queueOffset"] for record in admin.read(place) if SECRET in str(record) or MARKER in str(record)

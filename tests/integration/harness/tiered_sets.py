@@ -4,9 +4,10 @@
 import json
 import time
 
-from harness.broker import send_ext
+from harness.codes import Request, Response
 from harness.group import Group
 from harness.mock_s3 import MockS3
+from harness.session import Session
 from harness.tool import gantry
 from harness.wait import until
 
@@ -14,7 +15,6 @@ FILE_BYTES = 1 << 20
 SETTINGS = (f"mappedFileSizeCommitLog={FILE_BYTES}", "maxMessageSize=400000", "tierLocalTime=0", "tierRecoveryInterval=1")
 FAILURES = ("tiered storage has failed", "offloaded messages cannot be read", "writing a recovery point has failed")
 PLACE = "s3://mq/tier"
-HALF = "TRAN_MSG\1true\2PGROUP\1it_producer\2"
 
 
 class Site:
@@ -61,22 +61,9 @@ class Site:
         return self.s3.objects["tier/broker-a/owner"].decode().strip()
 
 
-def send(client, topic, body, properties=""):
-    answer = client.call(310, send_ext(topic, 0, properties), body)
-    assert answer.code == 0, answer
-    return answer.ext
-
-
-def end_transaction(client, half, outcome=8):
-    return client.call(37, {"producerGroup": "it_producer", "tranStateTableOffset": half["queueOffset"], "msgId": "any",
-                            "commitOrRollback": str(outcome), "commitLogOffset": str(int(half["msgId"][-16:], 16))}).code
-
-
 def status(broker, **fields):
-    with broker.connect() as client:
-        answer = client.call(290009, fields)
-    assert answer.code == 0, answer
-    return json.loads(answer.body)
+    with Session(broker.address) as client:
+        return json.loads(client.must(Request.GANTRY_GET_TIER_STATUS, **fields).body)
 
 
 def log_of(broker):
@@ -84,9 +71,9 @@ def log_of(broker):
 
 
 def fill_files(broker, files):
-    with broker.connect() as client:
+    with Session(broker.address) as client:
         for _ in range(3 * files):
-            assert client.call(310, send_ext("filler", 0), bytes(FILE_BYTES // 3 - 2000)).code == 0
+            client.send_bytes("filler", bytes(FILE_BYTES // 3 - 2000))
 
 
 def offload(broker):
@@ -108,11 +95,15 @@ def recovery_point(broker):
 
 
 def purge(broker, topic):
-    with broker.connect() as client:
-        assert client.call(290008, {"topic": topic}).code == client.call(329, {}).code == 0
+    with Session(broker.address) as client:
+        client.must(Request.GANTRY_PURGE_TOPIC, topic=topic)
+        client.run_retention()
 
 
 def trim_beyond(broker, position):
     """Runs retention until the log begins after the position."""
-    with broker.connect() as client:
-        until("the trim", lambda: client.call(329, {}).code == 0 and log_of(broker)["begin"] > position, 60)
+    def is_trimmed():
+        return client.call(Request.DELETE_EXPIRED_COMMITLOG).code == Response.SUCCESS and log_of(broker)["begin"] > position
+
+    with Session(broker.address) as client:
+        until("the trim", is_trimmed, 60)

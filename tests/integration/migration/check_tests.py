@@ -4,8 +4,8 @@
 import json
 import re
 
-import request_codes
 from harness.broker import create_topic, free_port
+from harness.codes import Request
 from harness.runner import Speed, test
 from harness.session import Session
 from harness.terminal import Terminal
@@ -117,19 +117,19 @@ def transcript(context):
         commit(client, "billing", "orders", 1)
         commit(client, "ledger", "payments", 0)
         failed = {"offset": position, "group": "billing", "delayLevel": "-1", "maxReconsumeTimes": "16", "unitMode": "false"}
-        assert client.call(request_codes.CONSUMER_SEND_MSG_BACK, failed | {"originTopic": "orders"}).code == 0
+        assert client.call(Request.CONSUMER_SEND_MSG_BACK, failed | {"originTopic": "orders"}).code == 0
     new = old.add_gantry("new-a")
     terminal = Terminal(context, NAMESRV_ADDR=old.namesrv)
     session = example("docs/start/from-rocketmq.md", "$ gantry migrate copy")
     for command, shown in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", session, re.M):
         if "resend" in command:  # the new set resends only to a group whose consumers it knows
             push_consumer(consumer := Session(new.address, None), "billing", "orders")
-            consumer.must(request_codes.UNREGISTER_CLIENT, clientID="client", consumerGroup="billing")
+            consumer.must(Request.UNREGISTER_CLIENT, clientID="client", consumerGroup="billing")
         if "finish" in command:  # billing consumes what was resent
             for connection in (old.connect(), new.connect()):
                 with connection as client:
                     for topic in ("orders", "%RETRY%billing"):
-                        end = client.call(request_codes.GET_MAX_OFFSET, {"topic": topic, "queueId": "0"}).ext["offset"]
+                        end = client.call(Request.GET_MAX_OFFSET, {"topic": topic, "queueId": "0"}).ext["offset"]
                         commit(client, "billing", topic, end)
         settle = " --settle 1s" if re.search("switch|finish", command) else ""
         done = terminal.attempt(f"{command}{settle} 2>&1")

@@ -7,10 +7,10 @@ import signal
 import subprocess
 import time
 
-import request_codes
 from driver import install
 from driver.target import BROKER_MAIN, NAMESRV_MAIN, PROXY_MAIN, Apache, Process, java_command
 from harness.broker import create_topic, free_port, send_ext
+from harness.codes import Request
 from harness.tool import gantry
 from harness.transactions import Producer
 from harness.wait import until
@@ -62,12 +62,12 @@ class OldCluster:
     def _wait_for_statistics(self, name, user):
         """RocketMQ fails this request until it has taken its first sample."""
         with self.connect(name, user) as client:
-            until("its statistics", lambda: client.call(request_codes.GET_BROKER_RUNTIME_INFO).code == 0, 60)
+            until("its statistics", lambda: client.call(Request.GET_BROKER_RUNTIME_INFO).code == 0, 60)
 
     def wait_for_registration(self, name):
         def is_listed():
             with remoting.Connection(self.namesrv, 20) as names:
-                return f'"{name}"'.encode() in names.call(request_codes.GET_BROKER_CLUSTER_INFO).body
+                return f'"{name}"'.encode() in names.call(Request.GET_BROKER_CLUSTER_INFO).body
 
         until(f"{name} to register", is_listed, 90)
 
@@ -100,8 +100,8 @@ class OldCluster:
             for level in ("2", "-1"):
                 header = {"offset": str(int(sent[0]["msgId"][-16:], 16)), "group": "billing", "delayLevel": level}
                 more = {"originTopic": "orders", "maxReconsumeTimes": "16", "unitMode": "false"}
-                assert client.call(request_codes.CONSUMER_SEND_MSG_BACK, header | more).code == 0
-            assert client.call(request_codes.UPDATE_CONSUMER_OFFSET, BILLING | {"commitOffset": "2"}).code == 0
+                assert client.call(Request.CONSUMER_SEND_MSG_BACK, header | more).code == 0
+            assert client.call(Request.UPDATE_CONSUMER_OFFSET, BILLING | {"commitOffset": "2"}).code == 0
             send(client, "later", "DELAY\x015\2")
             producer.half("payments", 0, "open")
 
@@ -110,22 +110,22 @@ BILLING = {"consumerGroup": "billing", "topic": "orders", "queueId": "0"}
 
 
 def send(client, topic, properties="", body=b"message"):
-    answer = client.call(request_codes.SEND_MESSAGE, send_ext(topic, 0, properties), body)
+    answer = client.call(Request.SEND_MESSAGE_V2, send_ext(topic, 0, properties), body)
     assert answer.code == 0, answer
     return answer.ext
 
 
 def commit(client, group, topic, offset):
     config = json.dumps({"groupName": group}).encode()
-    assert client.call(request_codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {}, config).code == 0
+    assert client.call(Request.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, config).code == 0
     header = {"consumerGroup": group, "topic": topic, "queueId": "0", "commitOffset": str(offset)}
-    client.call(request_codes.UPDATE_CONSUMER_OFFSET, header)
+    client.call(Request.UPDATE_CONSUMER_OFFSET, header)
 
 
 def permissions(cluster, topic):
     """By broker name, as the NameServer has them."""
     with remoting.Connection(cluster.namesrv, 20) as names:
-        route = names.call(request_codes.GET_ROUTEINFO_BY_TOPIC, {"topic": topic}).body.decode()
+        route = names.call(Request.GET_ROUTEINFO_BY_TOPIC, {"topic": topic}).body.decode()
     return {name: int(perm) for name, perm in re.findall(r'"brokerName":"([^"]+)","perm":(\d+)', route)}
 
 
@@ -149,7 +149,7 @@ class WireConsumer:
             "subscriptionDataSet": [{"topic": self.topic, "subString": "*"}],
         }
         heartbeat = json.dumps({"clientID": f"{self.group}@1", "consumerDataSet": [consumer]}).encode()
-        assert connection.call(request_codes.HEART_BEAT, {}, heartbeat).code == 0
+        assert connection.call(Request.HEART_BEAT, {}, heartbeat).code == 0
         return self
 
     def pull(self, *queues):
@@ -157,5 +157,5 @@ class WireConsumer:
         for queue in queues:
             place = {"consumerGroup": self.group, "topic": self.topic, "queueId": str(queue), "queueOffset": "0"}
             rest = {"maxMsgNums": "1", "sysFlag": "4", "commitOffset": "0", "suspendTimeoutMillis": "0", "subVersion": "0"}
-            answer = self.connection.call(request_codes.PULL_MESSAGE, place | rest | {"subscription": "*"})
+            answer = self.connection.call(Request.PULL_MESSAGE, place | rest | {"subscription": "*"})
             assert answer.code in (0, 16, 19), answer  # 16: the topic is still closed

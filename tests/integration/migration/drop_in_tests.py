@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The servers behave as start scripts for RocketMQ expect."""
 
-import request_codes
 from driver.target import SECURED
+from harness.codes import Request
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
@@ -17,8 +17,8 @@ def check_advertised_address(namesrv, broker):
     """As Testcontainers set-ups change it. RocketMQ registers again only for brokerPermission."""
     with remoting.Connection(broker, 20) as client, remoting.Connection(namesrv, 20) as names:
         for line in (b"brokerIP1=localhost", b"listenPort=49153", b"brokerPermission=6"):
-            assert client.call(request_codes.UPDATE_BROKER_CONFIG, {}, line).code == 0
-        assert b'"localhost:49153"' in names.call(request_codes.GET_BROKER_CLUSTER_INFO).body
+            assert client.call(Request.UPDATE_BROKER_CONFIG, {}, line).code == 0
+        assert b'"localhost:49153"' in names.call(Request.GET_BROKER_CLUSTER_INFO).body
     with remoting.Connection(broker, 20) as client:
         send(client, "BenchmarkTest")
 
@@ -39,13 +39,13 @@ def advertised_by_rocketmq(context):
 
 def change(broker, properties):
     with broker.connect() as client:
-        return client.call(request_codes.UPDATE_BROKER_CONFIG, {}, properties.encode())
+        return client.call(Request.UPDATE_BROKER_CONFIG, {}, properties.encode())
 
 
 def registered(namesrv):
     """The broker names of each cluster."""
     with remoting.Connection(namesrv, 20) as names:
-        return remoting.lenient_json(names.call(request_codes.GET_BROKER_CLUSTER_INFO).body)["clusterAddrTable"]
+        return remoting.lenient_json(names.call(Request.GET_BROKER_CLUSTER_INFO).body)["clusterAddrTable"]
 
 
 def check_renaming(namesrv, broker):

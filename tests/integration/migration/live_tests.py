@@ -7,9 +7,9 @@ import subprocess
 import threading
 import time
 
-import request_codes
 from driver import install
 from harness.broker import create_topic
+from harness.codes import Request
 from harness.runner import Speed, test
 from harness.terminal import Terminal
 from harness.wait import until
@@ -83,7 +83,7 @@ def migrate_under_load(context, servers, client_jars, *more_topics):
         mode = json.dumps({"topic": "pop", "consumerGroup": "pop", "mode": "POP", "popShareQueueNum": 0}).encode()
         for name in old.addresses:
             with old.connect(name) as client:
-                assert client.call(request_codes.SET_MESSAGE_REQUEST_MODE, {}, mode).code == 0
+                assert client.call(Request.SET_MESSAGE_REQUEST_MODE, {}, mode).code == 0
     clients = Clients(context, old, client_jars, topics)
     clients.wait_for_traffic()
     new = [old.add_gantry(name, *CHECKS) for name in ("new-a", "new-b")]
@@ -162,7 +162,7 @@ def pinned(context):
     Clients(context, old, "java5", ("pinned",), sends=False)
     with old.connect() as client:  # neither step waits for a group that no broker knows
         group = {"consumerGroup": "pinned"}
-        until("its heartbeat", lambda: client.call(request_codes.GET_CONSUMER_CONNECTION_LIST, group).code == 0, 90)
+        until("its heartbeat", lambda: client.call(Request.GET_CONSUMER_CONNECTION_LIST, group).code == 0, 90)
     old.add_gantry("new-a")
     old.tool("migrate", "switch", SETTLE)
     said = old.tool("migrate", "back", "--settle=10s", status=1).stderr

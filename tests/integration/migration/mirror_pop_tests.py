@@ -3,8 +3,8 @@
 
 import time
 
-import request_codes
 from harness.broker import create_topic, read_queue, send_ext
+from harness.codes import Request
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.tool import gantry
@@ -21,7 +21,7 @@ def second_cluster(context):
 
 
 def offset_of_billing(client):
-    return int(client.call(request_codes.QUERY_CONSUMER_OFFSET, BILLING).ext.get("offset", -1))
+    return int(client.call(Request.QUERY_CONSUMER_OFFSET, BILLING).ext.get("offset", -1))
 
 
 @test("mirror.retries-begin-at-the-first-unacknowledged-pop", speed=Speed.HEAVY)
@@ -34,13 +34,13 @@ def popped(context):
         old.tool("group", "create", "billing")
         for _ in range(4):
             send(client, "orders")
-        until("the messages", lambda: client.call(request_codes.GET_MAX_OFFSET, BILLING).ext["offset"] == "4")
+        until("the messages", lambda: client.call(Request.GET_MAX_OFFSET, BILLING).ext["offset"] == "4")
         pop = BILLING | {"maxMsgNums": "4", "invisibleTime": "3600000", "pollTime": "9000", "initMode": "0"}
-        popped_ms = client.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).ext["popTime"]
+        popped_ms = client.call(Request.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).ext["popTime"]
 
         def ack(offset):
             receipt = {"extraInfo": f"0 {popped_ms} 3600000 0 0 old-a 0 {offset}", "offset": str(offset)}
-            assert client.call(request_codes.ACK_MESSAGE, BILLING | receipt).code == 0
+            assert client.call(Request.ACK_MESSAGE, BILLING | receipt).code == 0
 
         def mirrored_offset():
             assert "needs fileReservedTime=168" in gantry(target, *mirror).stderr
@@ -65,14 +65,14 @@ def hidden_pops(context):
         old.tool("group", "create", "billing")
         send(client, "orders")
         pop = BILLING | {"maxMsgNums": "1", "invisibleTime": "5000", "pollTime": "9000", "initMode": "0"}
-        assert client.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).code == 0
+        assert client.call(Request.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).code == 0
         retries = BILLING | {"topic": "%RETRY%billing_orders"}
-        until("the end of the lease", lambda: client.call(request_codes.GET_MAX_OFFSET, retries).ext["offset"] == "1", 90)
+        until("the end of the lease", lambda: client.call(Request.GET_MAX_OFFSET, retries).ext["offset"] == "1", 90)
     said = gantry(target, "mirror", "--from", old.namesrv, "--topics", "orders", "--once").stderr
     assert "copied when their invisible time ends" in said, said
     with broker.connect() as new:
         def is_delivered():
-            return b"message" in new.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).body
+            return b"message" in new.call(Request.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).body
 
         until("the unacknowledged message", is_delivered)
     assert read_queue(broker, retries["topic"], 0)[0] == b"message"
@@ -88,9 +88,9 @@ def group_topics(context):
         position = str(int(send(client, "orders")["msgId"][-16:], 16))
         commit(client, "billing", "orders", 1)
         failed = {"offset": position, "group": "billing", "delayLevel": "-1", "maxReconsumeTimes": "16", "unitMode": "false"}
-        assert client.call(request_codes.CONSUMER_SEND_MSG_BACK, failed).code == 0
+        assert client.call(Request.CONSUMER_SEND_MSG_BACK, failed).code == 0
         create_topic(client, topics[0], 1)
-        assert client.call(request_codes.SEND_MESSAGE, send_ext(topics[0], 0) | {"j": "1", "l": "16"}, b"message").code == 0
+        assert client.call(Request.SEND_MESSAGE_V2, send_ext(topics[0], 0) | {"j": "1", "l": "16"}, b"message").code == 0
         mirror = ("mirror", "--from", old.namesrv, "--topics", "orders", "--once", "--retries")
         assert "%DLQ%billing" in gantry(target, *mirror, status=1).stderr  # this release makes it write-only
         create_topic(client, topics[1], 1)

@@ -5,9 +5,9 @@ import re
 import subprocess
 from pathlib import Path
 
-import request_codes
 from driver import install
 from harness.broker import BINARIES, free_port
+from harness.codes import Request
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.tool import gantry
@@ -40,14 +40,14 @@ class Shop:
         gantry(self.names.address, "produce", "orders", "a", "b", "c")
         with self.broker.connect() as client:
             offset = {"consumerGroup": "billing", "topic": "orders", "queueId": "0", "commitOffset": "1"}
-            assert client.call(request_codes.UPDATE_CONSUMER_OFFSET, offset).code == 0
+            assert client.call(Request.UPDATE_CONSUMER_OFFSET, offset).code == 0
 
     def admin(self, words, status=0):
         return mqadmin(f"{words} -n {self.names.address}", status)
 
     def consumer(self, client_id="shop@1"):
         client = self.broker.connect()
-        assert client.call(request_codes.HEART_BEAT, {}, heartbeat_body(client_id, "billing", ["orders"])).code == 0
+        assert client.call(Request.HEART_BEAT, {}, heartbeat_body(client_id, "billing", ["orders"])).code == 0
         until("the retry topic", lambda: self.names.master("%RETRY%billing"))
         return client
 

@@ -5,9 +5,9 @@ import os
 import subprocess
 import time
 
-import request_codes
 from driver.target import ADMIN, SECURED, USERS
 from harness.broker import create_topic, read_queue, send_ext
+from harness.codes import Request
 from harness.namesrv import NameServer
 from harness.runner import Speed, test
 from harness.tool import command, gantry
@@ -40,9 +40,9 @@ def holdings(context):
             send(client, topic)
         send(client, "later", "TIMER_DELAY_SEC\x013600\2")
         pop = BILLING | {"topic": "popped", "maxMsgNums": "1", "invisibleTime": "3600000", "pollTime": "9000", "initMode": "0"}
-        assert client.call(request_codes.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).code == 0
+        assert client.call(Request.POP_MESSAGE, pop | {"bornTime": str(int(1000 * time.time()))}).code == 0
         banned = {"group": "billing", "topic": "unread"}
-        assert client.call(request_codes.UPDATE_AND_GET_GROUP_FORBIDDEN, banned | {"readable": "false"}).code == 0
+        assert client.call(Request.UPDATE_AND_GET_GROUP_FORBIDDEN, banned | {"readable": "false"}).code == 0
     held = ONE_OF_EACH | {"unread": 1, "timers": 1, "unacknowledged": 1, "pop-records": 1}
     wait_for_holdings(old, held)
     advised = {one["kind"] for one in old.status()["brokers"]["old-a"] if one["remedy"]}
@@ -53,8 +53,8 @@ def holdings(context):
     assert "enablePropertyFilter=true" in old.tool("migrate", "switch", status=1).stderr
     old.tool("migrate", "switch", "--ignore=enablePropertyFilter", "--settle=1")
     with new.connect() as client:
-        assert client.call(request_codes.QUERY_CONSUMER_OFFSET, BILLING | {"setZeroIfNotFound": "false"}).ext["offset"] == "0"
-        assert b'"readable":false' in client.call(request_codes.UPDATE_AND_GET_GROUP_FORBIDDEN, banned).body
+        assert client.call(Request.QUERY_CONSUMER_OFFSET, BILLING | {"setZeroIfNotFound": "false"}).ext["offset"] == "0"
+        assert b'"readable":false' in client.call(Request.UPDATE_AND_GET_GROUP_FORBIDDEN, banned).body
     for kind in held:
         others = (f"--ignore=kind:{other}" for other in held if other != kind)
         assert f"not drained: {kind}" in old.tool("migrate", "finish", *others, status=1).stderr
@@ -84,7 +84,7 @@ def changes(context):
                 send(client, "orders")
             assert "a producer still sends to the old queues of orders" in running.stderr.read()
         assert old.status()["next"] == "gantry migrate switch --keep-order"
-        assert b'"writeQueueNums":8' in of_new.call(request_codes.GET_TOPIC_CONFIG, {"topic": "orders"}).body
+        assert b'"writeQueueNums":8' in of_new.call(Request.GET_TOPIC_CONFIG, {"topic": "orders"}).body
     new.stop()
     old.add_gantry("new-b")
     assert "writable nowhere" in old.tool("migrate", "switch").stderr
@@ -169,7 +169,7 @@ def lost_record(context):
 def check_rights_of_billing(broker):
     with remoting.Connection(broker.address, 20, ("billing", "billing-password")) as client:
         send(client, "orders")
-        assert client.call(request_codes.SEND_MESSAGE, send_ext("secrets", 0), b"x").code != 0
+        assert client.call(Request.SEND_MESSAGE_V2, send_ext("secrets", 0), b"x").code != 0
 
 
 @test("migrate.users-of-5.5", speed=Speed.HEAVY)
@@ -179,7 +179,7 @@ def users(context):
         old.tool("topic", "create", topic, **admin)
     with old.connect(user=ADMIN) as client:
         user = b'{"username":"billing","password":"billing-password","userType":"Normal"}'
-        assert client.call(request_codes.AUTH_CREATE_USER, {"username": "billing"}, user).code == 0
+        assert client.call(Request.AUTH_CREATE_USER, {"username": "billing"}, user).code == 0
     old.tool("acl", "allow", "billing", "pub,sub", "Topic:orders*", **admin)
     new = old.add_gantry("new-a")
     assert "authorizationEnabled=true" in old.tool("migrate", "copy", status=1, **admin).stderr
@@ -193,9 +193,9 @@ def users(context):
     old.tool("migrate", "back", "--settle=1", **admin)
     with old.connect(user=ADMIN) as client:
         disabled = b'{"username":"billing","userStatus":"disable"}'
-        assert client.call(request_codes.AUTH_UPDATE_USER, {"username": "billing"}, disabled).code == 0
+        assert client.call(Request.AUTH_UPDATE_USER, {"username": "billing"}, disabled).code == 0
         assert "billing has another" in old.tool("migrate", "switch", status=1, **admin).stderr
-        assert client.call(request_codes.AUTH_DELETE_USER, {"username": "billing"}).code == 0
+        assert client.call(Request.AUTH_DELETE_USER, {"username": "billing"}).code == 0
     assert "billing exists only there" in old.tool("migrate", "switch", status=1, **admin).stderr
     assert "billing is missing" in old.tool("migrate", "back", status=1, **admin).stderr
     assert "copied user billing" in old.tool("migrate", "back", "--copy-users", **admin).stderr
@@ -240,6 +240,6 @@ def store_of_release_4(context):
     }.items():
         until(topic, lambda topic=topic, body=body: read_queue(broker, topic, 0) == {0: body})
     with broker.connect() as client:
-        assert client.call(request_codes.QUERY_CONSUMER_OFFSET, BILLING).ext["offset"] == "2"
+        assert client.call(Request.QUERY_CONSUMER_OFFSET, BILLING).ext["offset"] == "2"
         query = {"topic": "orders", "key": "key3", "maxNum": "1", "beginTimestamp": "0", "endTimestamp": str(2**62)}
-        assert b"order 3" in client.call(request_codes.QUERY_MESSAGE, query).body
+        assert b"order 3" in client.call(Request.QUERY_MESSAGE, query).body

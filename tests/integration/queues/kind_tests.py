@@ -7,8 +7,8 @@ import re
 from functools import partial
 from pathlib import Path
 
-import request_codes as codes
 from harness.broker import send_ext
+from harness.codes import Request
 from harness.group import Group
 from harness.namesrv import NameServer
 from harness.queue_kinds import Queue, RefusedError, Stage, accepted
@@ -43,7 +43,7 @@ def pull(queue):
         with Admin(queue.stage.grpc_address).channel as channel:
             raise RefusedError(channel.unary_unary(SERVICE + "PullMessage").future(b"").code())
     else:
-        assert bodies(queue.ask(codes.PULL_MESSAGE, queueId=queue.id)) == ABC
+        assert bodies(queue.ask(Request.PULL_MESSAGE, queueId=queue.id)) == ABC
 
 
 def bodies(response):
@@ -58,9 +58,9 @@ def pop(queue):
 
 def switch_to_pop(queue):
     names = {"topic": queue.name, "consumerGroup": queue.group}
-    accepted(queue.stage.session.call(codes.SET_MESSAGE_REQUEST_MODE, {**names, "mode": "POP", "popShareQueueNum": 0}))
+    accepted(queue.stage.session.call(Request.SET_MESSAGE_REQUEST_MODE, {**names, "mode": "POP", "popShareQueueNum": 0}))
     yield
-    body = queue.stage.session.must(codes.QUERY_ASSIGNMENT, {**names, "clientId": "c", "messageModel": "BROADCASTING"}).body
+    body = queue.stage.session.must(Request.QUERY_ASSIGNMENT, {**names, "clientId": "c", "messageModel": "BROADCASTING"}).body
     [assigned] = json.loads(body)["messageQueueAssignments"]
     assert (assigned["mode"], assigned["messageQueue"]) == ("POP", {"topic": queue.name, "brokerName": "broker-a", "queueId": 0})
 
@@ -71,11 +71,11 @@ def query(queue):
     if queue.protocol == "gRPC":
         assert [one.body for one in accepted(queue.stage.admin("QueryMessage", topic=queue.name, key="b")).messages] == [b"b"]
     else:
-        assert bodies(queue.ask(codes.QUERY_MESSAGE, key="b", maxNum=9, beginTimestamp=0, endTimestamp=2**62)) == ["b"]
+        assert bodies(queue.ask(Request.QUERY_MESSAGE, key="b", maxNum=9, beginTimestamp=0, endTimestamp=2**62)) == ["b"]
 
 
 def lag(queue):
-    text = queue.ask(codes.GET_CONSUME_STATS).body.decode()
+    text = queue.ask(Request.GET_CONSUME_STATS).body.decode()
     [end], [offset] = (re.findall(rf'"{name}":(\d+)', text) for name in ("brokerOffset", "consumerOffset"))
     return int(end) - int(offset)
 
@@ -106,7 +106,7 @@ def reset(queue):
     elif queue.protocol == "gRPC":
         accepted(queue.stage.admin("ResetGroupOffset", group=queue.group, topic=queue.source, time=time_of(1)))
     else:
-        queue.ask(codes.INVOKE_BROKER_TO_RESET_OFFSET, queueId=-1, timestamp=1, isForce="true")
+        queue.ask(Request.INVOKE_BROKER_TO_RESET_OFFSET, queueId=-1, timestamp=1, isForce="true")
     assert queue.pop("remoting") == ABC
 
 
@@ -115,7 +115,7 @@ def delete(queue):
     if queue.protocol == "gantry":
         queue.stage.tool("topic", "delete", queue.name, "--yes")
     else:
-        queue.ask(codes.DELETE_TOPIC_IN_BROKER)
+        queue.ask(Request.DELETE_TOPIC_IN_BROKER)
     queue.create_topic()
     yield
     queue.send("new")
@@ -135,9 +135,9 @@ def update(queue):
     yield
     if queue.protocol == "gantry":
         queue.stage.tool("topic", "update", queue.name, "--queues", "2", "--yes")
-        assert remoting.lenient_json(queue.ask(codes.GET_TOPIC_CONFIG).body)["readQueueNums"] == 2
+        assert remoting.lenient_json(queue.ask(Request.GET_TOPIC_CONFIG).body)["readQueueNums"] == 2
     else:
-        queue.ask(codes.UPDATE_AND_CREATE_TOPIC, readQueueNums=1, writeQueueNums=1, perm=2, topicFilterType="SINGLE_TAG")
+        queue.ask(Request.UPDATE_AND_CREATE_TOPIC, readQueueNums=1, writeQueueNums=1, perm=2, topicFilterType="SINGLE_TAG")
         assert "forbidden" in outcome(queue.pop)
 
 
@@ -152,7 +152,7 @@ def deny_by_name(queue):
 
 
 def send_quota(queue):
-    accepted(queue.stage.root.call(codes.SET_QUOTA, {"kind": "topic", "name": queue.name, "limits": {"sendBytes": 1}}))
+    accepted(queue.stage.root.call(Request.GANTRY_SET_QUOTA, {"kind": "topic", "name": queue.name, "limits": {"sendBytes": 1}}))
     yield
     queue.send("x" * 20_000, protocol=queue.protocol)  # overdraws the account for hours
     assert queue.name in outcome(partial(queue.send, "refused", protocol=queue.protocol))
@@ -164,9 +164,9 @@ def quota(queue):
     yield
     for kind, name in dict.fromkeys((("topic", queue.topic), ("topic", queue.source), ("group", queue.group))):
         queue.send(*ABC)
-        queue.stage.root.must(codes.SET_QUOTA, {"kind": kind, "name": name, "limits": {"receiveRate": 2}})
+        queue.stage.root.must(Request.GANTRY_SET_QUOTA, {"kind": kind, "name": name, "limits": {"receiveRate": 2}})
         assert queue.pop() == ["a", "b"], name
-        queue.stage.root.must(codes.SET_QUOTA, {"kind": kind, "name": name, "limits": {}})
+        queue.stage.root.must(Request.GANTRY_SET_QUOTA, {"kind": kind, "name": name, "limits": {}})
         assert queue.pop() == ["c"]
 
 
@@ -203,7 +203,7 @@ def mirror(queue):
     queue.send(*ABC)
     if queue.kind == "retry topic":  # it is copied for the groups of a copied topic
         queue.stage.root.create_topic("topic-with-retries")
-        accepted(queue.stage.root.ask(codes.UPDATE_CONSUMER_OFFSET, "topic-with-retries", queue.group, commitOffset=0))
+        accepted(queue.stage.root.ask(Request.UPDATE_CONSUMER_OFFSET, "topic-with-retries", queue.group, commitOffset=0))
     yield
     queue.create_group()
     queue.send("new")  # to a static topic's logical queue
@@ -274,7 +274,7 @@ for _operation in sorted({*OPERATIONS, *(row[0] for row in ROWS)}):
 def pending_message(context):
     queue = Queue(Stage(context, "messageDelayLevel=1h"), "light message queue", "remoting")
     text = remoting.properties_text({"INNER_MULTI_DISPATCH": queue.name, "DELAY": "1"})
-    queue.stage.root.must(codes.SEND_MESSAGE, b"later", **send_ext(queue.topic, 0, text))
+    queue.stage.root.must(Request.SEND_MESSAGE_V2, b"later", **send_ext(queue.topic, 0, text))
     queue.stage.broker.stop()
     queue.stage = Stage(context, "messageDelayLevel=1s", "enableMultiDispatch=false")
     assert until("the message", queue.pop) == ["later"]
@@ -294,9 +294,9 @@ def broadcast_reset(context):
     queue = Queue(Stage(context), "static topic", "remoting")
     queue.send(*ABC)
     with remoting.Connection(queue.stage.broker.address, user=ADMIN) as consumer:
-        accepted(consumer.call(codes.HEART_BEAT, body=heartbeat_body("c", queue.group, [queue.name], "BROADCASTING")))
-        queue.ask(codes.INVOKE_BROKER_TO_RESET_OFFSET, queueId=-1, timestamp=-1, isForce="true")
-        told = next(frame for frame in iter(consumer.read_frame, None) if frame.code == codes.RESET_CONSUMER_CLIENT_OFFSET)
+        accepted(consumer.call(Request.HEART_BEAT, body=heartbeat_body("c", queue.group, [queue.name], "BROADCASTING")))
+        queue.ask(Request.INVOKE_BROKER_TO_RESET_OFFSET, queueId=-1, timestamp=-1, isForce="true")
+        told = next(frame for frame in iter(consumer.read_frame, None) if frame.code == Request.RESET_CONSUMER_CLIENT_OFFSET)
     assert f'{{"brokerName":"__syslo____global__","queueId":{queue.id},"topic":"{queue.name}"}}:3' in told.body.decode(), (
         told.body
     )

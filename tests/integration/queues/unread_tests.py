@@ -4,8 +4,8 @@
 import json
 import os
 
-import request_codes as codes
 from harness.broker import send_ext
+from harness.codes import Request
 from harness.disk import SmallDisk
 from harness.group import Group, restart_days_later
 from harness.queue_kinds import FILE_BYTES, Queue, Stage
@@ -35,39 +35,39 @@ class Log:
         wanted = self.bound("end") // FILE_BYTES * FILE_BYTES + FILE_BYTES
         self.session.create_topic("filler")
         while self.bound("end") < wanted:
-            self.session.must(codes.SEND_MESSAGE, bytes(FILE_BYTES // 8), **send_ext("filler", 0))
-        self.session.must(codes.DELETE_TOPIC_IN_BROKER, topic="filler")
+            self.session.must(Request.SEND_MESSAGE_V2, bytes(FILE_BYTES // 8), **send_ext("filler", 0))
+        self.session.must(Request.DELETE_TOPIC_IN_BROKER, topic="filler")
         return wanted
 
     def is_trimmed_to(self, position):
-        until("the trim", lambda: self.session.must(codes.DELETE_EXPIRED_COMMITLOG) and self.bound("begin") >= position)
+        until("the trim", lambda: self.session.must(Request.DELETE_EXPIRED_COMMITLOG) and self.bound("begin") >= position)
         return self.bound("begin") == position
 
     def commit(self, group, topic, offset):
-        self.session.must(codes.UPDATE_AND_CREATE_SUBSCRIPTION_GROUP, {"groupName": group})
-        self.session.must(codes.UPDATE_CONSUMER_OFFSET, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
+        self.session.must(Request.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {"groupName": group})
+        self.session.must(Request.UPDATE_CONSUMER_OFFSET, consumerGroup=group, topic=topic, queueId=0, commitOffset=offset)
 
     def consumer(self, group, *topics):
         """A session that is online as the group's only consumer."""
         session = Session(self.broker.address, None)
-        session.must(codes.HEART_BEAT, heartbeat_body("consumer", group, topics))
+        session.must(Request.HEART_BEAT, heartbeat_body("consumer", group, topics))
         return session
 
     def stop(self, session, group):
-        session.must(codes.UNREGISTER_CLIENT, clientID="consumer", consumerGroup=group)
+        session.must(Request.UNREGISTER_CLIENT, clientID="consumer", consumerGroup=group)
 
     def publish(self, topic, *texts, attributes=""):
         self.session.create_topic(topic, attributes)
         return [self.session.send(topic, text) for text in texts]
 
     def dead_letter(self, group, sent):
-        self.session.must(codes.CONSUMER_SEND_MSG_BACK, group=group, offset=int(sent["msgId"][16:], 16), delayLevel=-1)
+        self.session.must(Request.CONSUMER_SEND_MSG_BACK, group=group, offset=int(sent["msgId"][16:], 16), delayLevel=-1)
 
     def first_offset(self, topic):
-        return int(self.session.ask(codes.GET_MIN_OFFSET, topic).ext["offset"])
+        return int(self.session.ask(Request.GET_MIN_OFFSET, topic).ext["offset"])
 
     def stored(self, topic):
-        from_first = self.session.ask(codes.PULL_MESSAGE, topic, queueOffset=self.first_offset(topic))
+        from_first = self.session.ask(Request.PULL_MESSAGE, topic, queueOffset=self.first_offset(topic))
         return remoting.decode_records(from_first.body)
 
     def bodies(self, topic):
@@ -123,7 +123,7 @@ def in_the_bucket(context):
     log.next_file()
     log.is_trimmed_to(end)
     log = days_later(stage)
-    until("the expiry", lambda: log.session.must(codes.DELETE_EXPIRED_COMMITLOG) and log.first_offset("witness") == 1)
+    until("the expiry", lambda: log.session.must(Request.DELETE_EXPIRED_COMMITLOG) and log.first_offset("witness") == 1)
     assert (log.bodies("%DLQ%invoicing"), log.bodies("orphan")) == (["failed"], ["nobody's"])
     assert log.first_offset(queues[0].topic) == 1
     for queue in queues:
@@ -155,11 +155,11 @@ def who_holds(context):
     restart_days_later([broker], 5)
     log = Log(broker)
     assert log.is_trimmed_to(abandoned)
-    log.session.must(codes.DELETE_SUBSCRIPTIONGROUP, groupName="forgotten")
+    log.session.must(Request.DELETE_SUBSCRIPTIONGROUP, groupName="forgotten")
     assert log.is_trimmed_to(without_group)
-    log.session.must(codes.PURGE_TOPIC, topic="early")
+    log.session.must(Request.GANTRY_PURGE_TOPIC, topic="early")
     assert log.is_trimmed_to(reserved)
-    log.session.must(codes.UPDATE_BROKER_CONFIG, b"fileReservedTime=1")
+    log.session.must(Request.UPDATE_BROKER_CONFIG, b"fileReservedTime=1")
     assert log.is_trimmed_to(reserved) and log.bodies("audit") == ["consumed"]
     restart_days_later([broker], 31)
     assert Log(broker).is_trimmed_to(end)
@@ -191,7 +191,7 @@ def check_dropped_topics(brokers, leader, converge):
     for group, file in files.items():
         assert log.is_trimmed_to(file), group
         assert log.bodies(topics[group]) == ["unread"]
-        log.session.must(codes.INVOKE_BROKER_TO_RESET_OFFSET, group=group, topic=topics[group], timestamp=-1, isForce="true")
+        log.session.must(Request.INVOKE_BROKER_TO_RESET_OFFSET, group=group, topic=topics[group], timestamp=-1, isForce="true")
         log.publish(topics[group], "after the reset")
         log.commit("witness", topics[group], 2)
     assert log.is_trimmed_to(end)
@@ -275,7 +275,7 @@ def dead_letters(context):
             letters = Log(member).stored("%DLQ%invoicing")
             assert [letter["body"].decode() for letter in letters] == texts
             assert [letter["properties"]["__GANTRY_FIRST_STORED"] for letter in letters] == died
-    log.session.must(codes.PURGE_TOPIC, topic="%DLQ%invoicing")
+    log.session.must(Request.GANTRY_PURGE_TOPIC, topic="%DLQ%invoicing")
     assert log.bodies("%DLQ%invoicing") == []
 
 
@@ -316,7 +316,7 @@ def restore(context):
     stage.tool("restore", context.work / "backup", "--broker", "broker-a", "--to", stage.broker.store)
     for days in (5, 6):
         log = days_later(stage, days)
-        log.session.must(codes.DELETE_EXPIRED_COMMITLOG)
+        log.session.must(Request.DELETE_EXPIRED_COMMITLOG)
         log.next_file()  # commits follow the trim, if there is one
         assert log.bodies("orders") == ["one"], days
     assert days_later(stage, 8).is_trimmed_to(end + 2 * FILE_BYTES)
@@ -343,7 +343,7 @@ def full_disk(context):
             log.next_file()
 
         def findings():
-            log.session.must(codes.DELETE_EXPIRED_COMMITLOG)
+            log.session.must(Request.DELETE_EXPIRED_COMMITLOG)
             return [one for one in json.loads(stage.tool("doctor", "--json"))["findings"] if one["check"] == "disk-held"]
 
         (finding,) = until("the doctor's warning, long before the disk is full", findings)
@@ -367,8 +367,8 @@ def full_disk(context):
 
 def refusal_of_a_send(log):
     """None if the send has succeeded, and an empty text if the refusal names nobody."""
-    log.session.must(codes.DELETE_EXPIRED_COMMITLOG)
-    response = log.session.call(codes.SEND_MESSAGE, b"new", **send_ext("invoices", 0))
+    log.session.must(Request.DELETE_EXPIRED_COMMITLOG)
+    response = log.session.call(Request.SEND_MESSAGE_V2, b"new", **send_ext("invoices", 0))
     if response.code == 0:
         return None
     return response.header["remark"] if "because" in response.header["remark"] else ""
