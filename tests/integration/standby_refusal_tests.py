@@ -71,7 +71,7 @@ def link(context):
     for code, fields, body in (
         (Request.GANTRY_EXCHANGE_SITE_STATUS, {}, b"{"),
         (Request.GANTRY_OPEN_FEED, {"begin": "-1", "end": "0"}, b""),
-        (Request.GANTRY_OPEN_FEED, {"begin": "0", "end": "9", "epochs": "1,"}, b""),
+        (Request.GANTRY_OPEN_FEED, {"begin": "0", "end": "9", "terms": "1,"}, b""),
         (Request.GANTRY_OPEN_FEED, {"begin": "0", "end": "0"}, b"era=x\n"),
         (Request.GANTRY_READ_FEED, {}, b""),
         (Request.GANTRY_READ_FEED, {"era": "other", "from": "0", "to": "9"}, b""),
