@@ -9,8 +9,10 @@ namespace gantry::logging {
 namespace {
 
 void append_time(std::string& out, std::int64_t wall_us) {
-  fmt::format_to(std::back_inserter(out), "{:%FT%T}.{:03}Z", fmt::gmtime(wall_us / 1'000'000),
-                 wall_us / 1000 % 1000);
+  const std::chrono::microseconds time(wall_us);
+  const auto whole = std::chrono::floor<std::chrono::seconds>(time);
+  fmt::format_to(std::back_inserter(out), "{:%FT%T}.{:03}Z", fmt::gmtime(whole.count()),
+                 (time - whole).count() / 1000);
 }
 
 std::string escape_in_text(std::string_view bytes, std::optional<char32_t> code) {

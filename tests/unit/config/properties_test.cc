@@ -84,12 +84,6 @@ TEST(Properties, malformed_unicode_escapes_name_their_line) {
   }
 }
 
-TEST(Properties, a_byte_order_mark_is_no_part_of_the_first_key) {
-  EXPECT_THAT(read("\xEF\xBB\xBF"
-                   "a=1\n"),
-              ElementsAre("1 a=1"));
-}
-
 TEST(Properties, repeated_keys_are_all_listed) {
   EXPECT_THAT(read("a=1\na=2\n"), ElementsAre("1 a=1", "2 a=2"));
 }

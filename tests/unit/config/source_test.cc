@@ -32,12 +32,13 @@ TEST(Source, errors_begin_with_the_file) {
 
   const auto missing = load_entries("/nonexistent/broker.conf");
   ASSERT_FALSE(missing);
-  EXPECT_EQ(missing.error().code, ErrorCode::kIo);
-  EXPECT_EQ(missing.error().message, "/nonexistent/broker.conf: No such file or directory");
+  EXPECT_EQ(missing.error().code, ErrorCode::kNotFound);
+  EXPECT_EQ(missing.error().message,
+            "/nonexistent/broker.conf cannot be read: No such file or directory");
 
   const auto directory = load_entries("/");
   ASSERT_FALSE(directory);
-  EXPECT_THAT(directory.error().message, HasSubstr("is a directory"));
+  EXPECT_THAT(directory.error().message, HasSubstr("Is a directory"));
 }
 
 TEST(Source, huge_files_are_refused) {
@@ -46,7 +47,7 @@ TEST(Source, huge_files_are_refused) {
   const TemporaryFile huge(".conf", "a=" + std::string((1 << 20) - 1, 'x'));
   const auto entries = load_entries(huge.path());
   ASSERT_FALSE(entries);
-  EXPECT_THAT(entries.error().message, HasSubstr("larger than 1 MiB"));
+  EXPECT_THAT(entries.error().message, HasSubstr("larger than 1048576 bytes"));
 }
 
 }  // namespace

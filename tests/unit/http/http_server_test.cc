@@ -134,7 +134,7 @@ TEST_F(HttpServerTest, decodes_the_target) {
 TEST_F(HttpServerTest, ignores_ranges_and_encodings) {
   start();
   const std::string answer =
-      ask("GET /echo/x HTTP/1.1\r\nRange: bytes=0-,0-\r\nA: b\nrange: bytes=0-\r\n"
+      ask("GET /echo/x HTTP/1.1\r\nRange: bytes=0-,0-\r\nA: b\r\nrange: bytes=0-\r\n"
           "accept-encoding: br, gzip\r\n\r\n");
   EXPECT_EQ(answer,
             "HTTP/1.1 201 Created\r\nConnection: close\r\nContent-Length: 5\r\n"

@@ -52,6 +52,12 @@ TEST(HelmComplaint, IsTheChartsMessageOnOneLine) {
             "broker.sets: no more");
 }
 
+TEST(HelmComplaint, OmitsTheWarningThatQuotesTheError) {
+  EXPECT_EQ(helm_complaint("level=WARN msg=\"upgrade failed\" error=\"denied: Error: no\"\n"
+                           "Error: UPGRADE FAILED: denied: Error: no\n"),
+            "denied: Error: no");
+}
+
 TEST(RunProgram, ReportsOutputFailureAndCancellation) {
   using process::run_program;
   const auto run = [&](const char* script, bool cancelled = false) {
