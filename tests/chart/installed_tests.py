@@ -270,4 +270,4 @@ def cut_name():
     name, asked = broker_of(LONG, fake_api.stateful_set(helm.NAMESPACE, f"{CUT}-broker-0", 3, "20Gi", release=LONG))
     expect(name == f"{CUT}-broker-0", f"{name} would leave {CUT}-broker-0 behind")
     questions = [path for path in asked if path.endswith(f"/statefulsets/{CUT}-broker-0")]
-    expect(len(questions) < 6, f"asked {len(questions)} times")
+    expect(len(questions) <= 6, f"asked {len(questions)} times")  # Helm 4 itself asks once

@@ -91,12 +91,12 @@ def upgrade_after_scale(helm):
 
 @test("helm3.upgrade-after-kubectl-scale")
 def helm3():
-    upgrade_after_scale("helm")
+    upgrade_after_scale("helm3")
 
 
 @test("helm4.upgrade-after-kubectl-scale")
 def helm4():
-    upgrade_after_scale("helm4")
+    upgrade_after_scale("helm")
 
 
 @test("placement.a-majority-on-one-node-is-a-risk")

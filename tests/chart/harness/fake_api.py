@@ -1,18 +1,34 @@
 # SPDX-License-Identifier: Apache-2.0
-"""As much of a Kubernetes API server as helm's `lookup` asks for: what kinds there are, and their objects."""
+"""As much of a Kubernetes API server as helm's dry run asks for: what kinds there are, and their objects."""
 import contextlib
 import json
+import os
 import re
 import tempfile
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from unittest import mock
 from urllib.parse import urlsplit
 
-KINDS = {
-    "/api/v1": [{"name": f"{kind.lower()}s", "kind": kind, "namespaced": True} for kind in ("Service", "ConfigMap", "Secret", "PersistentVolumeClaim")],
-    "/apis/apps/v1": [{"name": "statefulsets", "kind": "StatefulSet", "namespaced": True}],
+GROUPS = {
+    "/api/v1": ("Service", "ConfigMap", "Secret", "PersistentVolumeClaim", "ServiceAccount", "Pod"),
+    "/apis/apps/v1": ("StatefulSet", "Deployment"),
+    "/apis/batch/v1": ("Job", "CronJob"),
+    "/apis/policy/v1": ("PodDisruptionBudget",),
+    "/apis/rbac.authorization.k8s.io/v1": ("Role", "RoleBinding"),
+}
+KINDS = {path: [{"name": f"{kind.lower()}s", "kind": kind, "namespaced": True} for kind in kinds] for path, kinds in GROUPS.items()} | {
+    "/apis/networking.k8s.io/v1": [{"name": "networkpolicies", "kind": "NetworkPolicy", "namespaced": True}],
     "/apis/storage.k8s.io/v1": [{"name": "storageclasses", "kind": "StorageClass", "namespaced": False}],
+}
+# Helm 4 takes the capabilities from the server, and resolves every kind that it has rendered.
+ROOTS = {
+    "/version": {"major": "1", "minor": "34", "gitVersion": "v1.34.0"},
+    "/api": {"kind": "APIVersions", "versions": ["v1"]},
+    "/apis": {"kind": "APIGroupList", "apiVersion": "v1", "groups": [
+        {"name": path.split("/")[2], "versions": [{"groupVersion": path.removeprefix("/apis/"), "version": "v1"}]}
+        for path in KINDS if path.startswith("/apis/")]},
 }
 
 
@@ -26,12 +42,14 @@ def status(code, reason, message):
 
 
 def answer(path, objects, forbidden):
-    """(code, body). `objects`: path to object or list; `forbidden`: names of resources that may not be read."""
+    """(code, body). `objects`: path to object or list; `forbidden`: names of resources that may not be listed."""
+    if path in ROOTS:
+        return 200, ROOTS[path]
     if path in KINDS:
         return 200, discovery(path, KINDS[path])
     for kind in sum(KINDS.values(), []):
-        if kind["name"] in path and kind["name"] in forbidden:
-            return status(403, "Forbidden", f'{kind["name"]} is forbidden: User "somebody" cannot read resource "{kind["name"]}"')
+        if path.endswith("/" + kind["name"]) and kind["name"] in forbidden:
+            return status(403, "Forbidden", f'{kind["name"]} is forbidden: User "somebody" cannot list resource "{kind["name"]}"')
     if path in objects:
         return 200, objects[path]
     for group, kinds in KINDS.items():
@@ -108,7 +126,9 @@ def serving(*objects, forbidden=()):
                 "apiVersion": "v1", "kind": "Config", "current-context": "fake", "users": [],
                 "clusters": [{"name": "fake", "cluster": {"server": f"http://127.0.0.1:{server.server_port}"}}],
                 "contexts": [{"name": "fake", "context": {"cluster": "fake", "user": ""}}]}))
-            yield ["--dry-run=server", "--kubeconfig", str(config)], server.asked
+            options = ["--dry-run=server", "--disable-openapi-validation", "--take-ownership", "--kubeconfig", str(config)]
+            with mock.patch.dict(os.environ, KUBECACHEDIR=directory):
+                yield options, server.asked
     finally:
         server.shutdown()
         server.server_close()

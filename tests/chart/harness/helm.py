@@ -48,12 +48,14 @@ def notes(*options):
     """What `helm install` prints at its end; helm shows it only when there is a cluster."""
     with tempfile.TemporaryDirectory() as directory:
         chart = Path(shutil.copytree(CHART, Path(directory) / CHART.name))
-        (chart / "templates" / "shown.yaml").write_text('notes: {{ include (print $.Template.BasePath "/NOTES.txt") . | toJson }}\n')
+        (chart / "templates" / "shown.yaml").write_text(
+            'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shown}\n'
+            'data:\n  notes: {{ include (print $.Template.BasePath "/NOTES.txt") . | toJson }}\n')
         done = run(tool("helm"), "template", "mq", chart, "--namespace", NAMESPACE, "--kube-version", KUBE_VERSION,
                    "--show-only", "templates/shown.yaml", *options)
     if done.returncode != 0:
         raise Failure(f"helm template {' '.join(map(str, options))}: {done.stderr.strip()}")
-    return yaml.safe_load(done.stdout)["notes"]
+    return yaml.safe_load(done.stdout)["data"]["notes"]
 
 
 def refusal(*options):
