@@ -46,9 +46,11 @@ Json kubeconfig(const kube::ServiceAccount& account, const kube::ApiClientOption
                                    {"as-groups", Json::array({identity.as_group})}})}};
 }
 
+// A server-side apply would fail on each field that kubectl or the repair of drift has taken over,
+// and would not remove such a field.
 std::vector<std::string> upgrade_arguments(const HelmTarget& target) {
-  return {"upgrade",        target.release, "--install",
-          "--reset-values", "--skip-crds",  "--history-max=20"};
+  return {"upgrade",     target.release,     "--install",          "--reset-values",
+          "--skip-crds", "--history-max=20", "--server-side=false"};
 }
 
 }  // namespace
@@ -74,7 +76,8 @@ Result<void> write_chart(const Json& chart, const std::string& directory) {
 }
 
 std::string helm_complaint(const std::string& output) {
-  const std::size_t error = output.find("Error: ");
+  // Helm first logs a warning that quotes the error, so look only at the start of a line.
+  const std::size_t error = ("\n" + output).find("\nError: ");
   std::string text = output.substr(error == std::string::npos ? 0 : error);
   for (const std::string_view prefix : {"Error: ", "INSTALLATION FAILED: ", "UPGRADE FAILED: "}) {
     if (text.starts_with(prefix)) text.erase(0, prefix.size());
