@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // @grafana/schema consists of TypeScript types, so the compiler checks each dashboard as a literal of its type.
+import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { resolve } from "node:path";
-
-import ts from "typescript";
+import process from "node:process";
 
 const PANEL_SCHEMAS = { stat: "stat/panelcfg/x/StatPanelCfg", timeseries: "timeseries/panelcfg/x/TimeSeriesPanelCfg" };
 
-const prelude = (major) => `
+const declarations = (major) => `
 import type * as schema from "schema-${major}";
 ${Object.entries(PANEL_SCHEMAS)
   .map(([type, path]) => `import type * as ${type} from "schema-${major}/dist/esm/raw/composable/${path}_types.gen";`)
@@ -29,26 +28,38 @@ function* typed({ name, json, panels }) {
   }
 }
 
-export function schemaFindings(major, boards) {
-  const parts = boards.flatMap((board) => [...typed(board)]);
-  const head = prelude(major);
-  const file = resolve(`dashboards-${major}.mts`);
-  writeFileSync(file, head + parts.map(([, type, value], i) => `const part${i}: ${type} = ${JSON.stringify(value)};\n`).join(""));
-  const program = ts.createProgram([file], {
+// Returns [line, message] of each error in the source. The line counts from 0, and is -1 for an error elsewhere.
+function compile(name, source) {
+  const compilerOptions = {
     strict: true,
     noEmit: true,
     skipLibCheck: true,
     types: [],
-    lib: ["lib.es2022.d.ts"],
-    module: ts.ModuleKind.ESNext,
-    moduleResolution: ts.ModuleResolutionKind.Bundler,
+    lib: ["es2022"],
+    module: "esnext",
+    moduleResolution: "bundler",
     // The exports of version 11 omit the extension of the panels' types.
-    paths: { "schema-11/*": [resolve("node_modules/schema-11/*.d.ts")] },
+    paths: { "schema-11/*": ["./node_modules/schema-11/*.d.ts"] },
+  };
+  writeFileSync(`${name}.mts`, source);
+  writeFileSync(`${name}.json`, JSON.stringify({ compilerOptions, files: [`${name}.mts`] }));
+  const command = ["node_modules/typescript/bin/tsc", "--pretty", "false", "--project", `${name}.json`];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" });
+  if (status === 0) return [];
+  // An indented line continues an error.
+  const errors = `${stdout}${stderr}`.trim().replaceAll(/\n\s+/g, " ").split("\n");
+  return errors.map((error) => {
+    const [, line = 0, message = error] = /^[^(/]+\.mts\((\d+),\d+\): error TS\d+: (.*)/.exec(error) ?? [];
+    return [line - 1, message];
   });
-  const errors = ts.getPreEmitDiagnostics(program).map(({ file: source, start, messageText }) => {
-    const line = source ? source.getLineAndCharacterOfPosition(start).line - (head.split("\n").length - 1) : -1;
-    return `${parts[line]?.[0] ?? "types"}: ${ts.flattenDiagnosticMessageText(messageText, " ")}`;
-  });
+}
+
+export function schemaFindings(major, boards) {
+  const parts = boards.flatMap((board) => [...typed(board)]);
+  const literals = parts.map(([, type, value], i) => `const part${i}: ${type} = ${JSON.stringify(value)};\n`);
+  const errors = compile(`dashboards-${major}`, literals.join("") + declarations(major)).map(
+    ([line, message]) => `${parts[line]?.[0] ?? "types"}: ${message}`,
+  );
   const untyped = boards.flatMap(({ name, panels }) =>
     panels.filter(({ type }) => !(type in PANEL_SCHEMAS)).map(({ title, type }) => `${name}: ${title}: no schema for ${type}`),
   );
