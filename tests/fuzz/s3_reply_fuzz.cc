@@ -11,7 +11,10 @@ extern "C" int LLVMFuzzerTestOneInput(const unsigned char* data, std::size_t siz
   const std::string input(reinterpret_cast<const char*>(data), size);
   const std::string line = input.substr(0, input.find('\n')), body = input.substr(line.size());
   (void)parse_listing(body);
-  if (may_redirect("https://store.test", "mq", line) && !line.starts_with("https://")) std::abort();
+  const auto target = gantry::url::parse(line);
+  if (target && may_redirect(*gantry::url::parse("https://store.test"), "mq", *target) &&
+      (target->scheme != "https" || !target->host.ends_with("store.test")))
+    std::abort();
   for (const int status : {200, 206}) {
     HttpResponse response{status, body, {{"content-range", line}}};
     if (cut_to_range(response, 5, 10) && (response.body.empty() || response.body.size() > 10))
