@@ -235,18 +235,26 @@ kube::ApiResult<kube::Object> GroupScaling::give_ca(const CustomResource& resour
   std::string config_map;
   if (scaling_key(resource) != resource.name) {
     // As a fallback, KEDA reads the scaler's CA Secret, which the user may have copied there.
-    if (const auto ca = kube::read_small_file(scaler_.ca_file); !ca) {
+    const auto use_secret = [&](const std::string& why) {
       static RateLimit limit(600'000);
       Logger("operator")
           .warn(limit, "copy ca.crt of Secret {} to namespace {}, because the operator cannot: {}",
-                scaler_.ca_secret, resource.name_space, ca.error().message);
+                scaler_.ca_secret, resource.name_space, why);
+    };
+    if (const auto ca = kube::read_small_file(scaler_.ca_file); !ca) {
+      use_secret(ca.error().message);
     } else {
       const Json wanted = ca_config_map(resource, *ca);
       auto made =
           kube::Objects(client_, {.kind = "ConfigMap", .plural = "configmaps"}, resource.name_space)
               .create(wanted.dump(-1, ' ', false, Json::error_handler_t::replace), stop);
-      if (!made && !made.error().is_status(409)) return made;
-      config_map = text_at(wanted, "/metadata/name");
+      if (made || made.error().is_status(409)) {
+        config_map = text_at(wanted, "/metadata/name");
+      } else if (made.error().is_status(403)) {
+        use_secret(made.error().describe());  // the user's own Role may lack this permission
+      } else {
+        return made;
+      }
     }
   }
   return trigger_authentications(client_, resource)

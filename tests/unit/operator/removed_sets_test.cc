@@ -24,8 +24,7 @@ class RemovedSetsTest : public ::testing::Test {
   }
 
   config::OperatorConfig config;
-  Json status = Json::parse(
-      R"({"brokerSets": [{"name": "b-1", "leader": "l:1", "consumerLag": 7}, {"name": "b-2"}]})");
+  Json status = Json::parse(R"({"undrainedSets": {"b-1": 7}})");
 };
 
 TEST_F(RemovedSetsTest, ASetIsReportedUntilItReturns) {

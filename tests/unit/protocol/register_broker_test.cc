@@ -135,7 +135,7 @@ TEST(RegisterBroker, BodiesOfMoreTopicsOrBytesThanAnyClusterHasAreRefused) {
   EXPECT_THAT(many.error().message, HasSubstr("300001 topics, at most 300000 are allowed"));
   const auto large = packed(0, kRegisterBodyBytesMax + 1);
   ASSERT_FALSE(large);
-  EXPECT_THAT(large.error().message, HasSubstr("inflates to more than"));
+  EXPECT_THAT(large.error().message, HasSubstr("decompresses to more than"));
 }
 
 TEST(RegisterBroker, PlainBodyOfRelease4) {

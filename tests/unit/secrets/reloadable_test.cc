@@ -61,7 +61,7 @@ TEST_F(RenewedTest, KeepsItsValueWhileTheFileIsUselessAndSaysSoOnce) {
 }
 
 TEST_F(RenewedTest, AMissingFileIsAnErrorAtTheStart) {
-  EXPECT_EQ(follow().error().message, path + " cannot be read");
+  EXPECT_EQ(follow().error().message, path + " cannot be read: No such file or directory");
 }
 
 TEST_F(RenewedTest, AProcessWithSecretsLeavesNoCoreFileUnlessItIsAskedTo) {
