@@ -152,6 +152,8 @@ def two_sites(context, *settings, sets=("broker-a",), linked=False, user=None, *
         west.add_set(east, "standby", *settings, name=name, **options).start()
     east.await_state("primary")
     west.await_copy_of(east)
+    # A member that is killed before its first record knows no era, so it cannot tell that its site was replaced.
+    east.wait("every member's era", lambda: all(member["era"] > 0 for member in east.listed()))
     return east, west
 
 
