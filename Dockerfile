@@ -149,7 +149,7 @@ LABEL org.opencontainers.image.title="Gantry" \
       org.opencontainers.image.revision="${REVISION}" \
       org.opencontainers.image.base.name="debian:bookworm-slim"
 COPY --from=build /out/gantry/ /
-ENV HOME=/home/rocketmq ROCKETMQ_HOME=/home/rocketmq/rocketmq ROCKETMQ_VERSION=5.5.0 \
+ENV HOME=/home/rocketmq ROCKETMQ_HOME=/home/rocketmq/rocketmq ROCKETMQ_VERSION=5.5.1 \
     PATH=/usr/local/bin:/usr/sbin:/usr/bin:/home/rocketmq/rocketmq/bin
 USER 3000:3000
 WORKDIR /home/rocketmq/rocketmq/bin

@@ -18,7 +18,6 @@ from rpc.agent import LANGUAGES
 
 TARGETS = {
     "apache": targets.Apache,
-    "apache-5.5.1": targets.LaterApache,
     "gantry": targets.Gantry,
     "gantry-set": targets.GantrySet,
     "gantry-chart": GantryOfTheChart,

@@ -224,7 +224,6 @@ class BehindProxy:
     """For a target whose gRPC clients connect to the proxy of Apache RocketMQ."""
 
     proxy = proxy_port = None
-    proxy_jars = "apache-proxy"
 
     def grpc_addresses(self):
         """Starts the proxy, or starts it again: it needs the broker."""
@@ -234,7 +233,7 @@ class BehindProxy:
         self.proxy_port = self.proxy_port or ports.reserve_block()
         config = {"rocketMQClusterName": "DefaultCluster", "namesrvAddr": self.namesrv, "proxyMode": "cluster",
                   "grpcServerPort": self.proxy_port, "remotingListenPort": self.proxy_port + 1}
-        *command, _, file = java_command(install.jars(self.proxy_jars), self.work, PROXY_MAIN, [json.dumps(config)], *Apache.broker_jvm)
+        *command, _, file = java_command(install.jars("apache-proxy"), self.work, PROXY_MAIN, [json.dumps(config)], *Apache.broker_jvm)
         self.proxy = Process([*command, "-pc", file], self.work / "proxy.out", cwd=self.work)
         self.others.append(self.proxy)
         deadline = time.monotonic() + START_SECONDS
@@ -277,12 +276,6 @@ class Apache(BehindProxy, Target):
     def log_files(self):
         logs = self.work / "logs" / "rocketmqlogs"
         return [self.work / "namesrv.out", self.work / "broker.out", self.work / "proxy.out", logs / "broker.log"]
-
-
-class LaterApache(Apache):
-    """For the tests of what release 5.5.1 added."""
-
-    jars = proxy_jars = "apache-5.5.1"
 
 
 def program(name):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares responses field by field with those of Apache RocketMQ 5.5.0, which reference.json records.
+"""Compares responses field by field with those of Apache RocketMQ 5.5.1, which reference.json records.
 
 Against Apache RocketMQ, this checks the record. With GANTRY_RECORD=1, it writes the record instead.
 """
@@ -88,7 +88,6 @@ def coverage(_):
     cases = {tuple(case.split()[:2]) for scenario in reference.values() for case in scenario}
     page = (PROTOCOL_PAGES / "request-codes.md").read_text()
     codes = {int(code) for code in re.findall(r"^\| (\d+) \| (?!GANTRY_)\w+ \|[^|]+\| (?:supported|partly) ", page, re.M)}
-    codes -= {5002, 5003}  # of release 5.5.1, see wire/batch_delete_tests.py
     wanted = {(str(code), "ok") for code in codes} | {(str(code), "error") for code in codes - WITHOUT_ERROR}
     wanted |= {(method, outcome) for method in grpc_cases.METHODS for outcome in ("ok", "error")}
     equal(sorted(wanted - cases), [], "missing cases")

@@ -197,6 +197,9 @@ def topics(context):
     yield broker.ok(305, body=top_level, values=False)
     yield broker.ok(215, topic=topic)
     yield broker.error(215, topic="TBW102")
+    yield broker.ok(5002, {"topicList": [context.topic("topic", 1), missing]})
+    yield broker.error(5002, {"topicList": ["TBW102"]})
+    yield broker.error(5002, {"topicList": []}, name="empty")
     item = {"gen": 0, "queueId": 0, "bname": "broker-a", "logicOffset": 0, "startOffset": 0, "endOffset": -1}
     mapping = {
         "topic": topic,
@@ -223,6 +226,8 @@ def groups(context):
     yield broker.error(352, group="a b")
     yield broker.ok(353, group=group, topic=topic, readable=False)
     yield broker.ok(207, groupName=group, cleanOffset=True)
+    yield broker.ok(5003, {"groupNameList": [context.group("group")], "cleanOffset": True})
+    yield broker.error(5003, {"groupNameList": []})
     yield from broker.incomplete(207, 353)
 
 

@@ -189,7 +189,6 @@ def lite(context, client):
 
 @test("java.lite-simple-consumer")
 def lite_simple(context):
-    context.needs_release_551()
     client, topic = agent_of(context, "java"), topic_of(context, "LITE")
     group = context.group(consumeMessageOrderly=True, attributes={"+lite.bind.topic": topic})
     for number, body in enumerate(("0", "1", "2", "3", "4", "fail")):

@@ -15,7 +15,6 @@ def delete(broker, code, **body):
 
 @test("batch-delete.topics")
 def topics(context):
-    context.needs_release_551()
     first, second, kept = (context.topic() for _ in range(3))
     with context.to_broker() as broker:
         equal(delete(broker, 5002, topicList=[]).code, INVALID_PARAMETER, "an empty list")
@@ -26,7 +25,6 @@ def topics(context):
 
 @test("batch-delete.groups")
 def groups(context):
-    context.needs_release_551()
     topic, (first, second, kept) = context.topic(), (context.group() for _ in range(3))
     with context.to_broker() as broker:
         for group in (first, second, kept):

@@ -67,10 +67,6 @@ class Context:
         equal(len(addresses), self.members, f"addresses: {addresses}")
         check(self.broker in addresses.values() and "0" in addresses, "addresses", addresses)
 
-    def needs_release_551(self):
-        if self.target in ("apache", "gantry-proxy"):
-            raise Skip("added in RocketMQ 5.5.1, see --target apache-5.5.1")
-
     def to_namesrv(self):
         return remoting.Connection(self.namesrv)
 

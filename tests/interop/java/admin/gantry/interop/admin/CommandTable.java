@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Every command of mqadmin 5.5.0: the test that runs it, and the request codes that it sends. The
+ * Every command of mqadmin 5.5.1: the test that runs it, and the request codes that it sends. The
  * tests hold its arguments and what it has to print.
  */
 final class CommandTable {

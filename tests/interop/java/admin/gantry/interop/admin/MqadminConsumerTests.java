@@ -68,13 +68,13 @@ final class MqadminConsumerTests {
             List.of("1", "PUSH", "CLUSTERING", "0"), "row of the group");
 
         output = tool.expect(List.of("ConsumeType: CONSUME_PASSIVELY", "MessageModel: CLUSTERING",
-            "ConsumeFromWhere: CONSUME_FROM_FIRST_OFFSET", id, "JAVA", "V5_5_0"),
+            "ConsumeFromWhere: CONSUME_FROM_FIRST_OFFSET", id, "JAVA", "V5_5_1"),
             "consumerConnection", "-g", group);
         Check.that(Mqadmin.rows(output).contains(List.of(topic, "*")), "subscription row");
 
         output = tool.expect(List.of("Same subscription in the same group of consumer",
             "Rebalance OK", id), "consumerStatus", "-g", group);
-        Check.equal(Mqadmin.rows(output).get(0).subList(0, 3), List.of("1", id, "V5_5_0"),
+        Check.equal(Mqadmin.rows(output).get(0).subList(0, 3), List.of("1", id, "V5_5_1"),
             "row of consumerStatus");
 
         output = tool.run("statsAll", "-t", topic);
@@ -99,7 +99,7 @@ final class MqadminConsumerTests {
         List<String> row = Mqadmin.rows(output).get(0);
         Check.equal(row.get(0), "0001", "number");
         Check.that(row.get(2).startsWith("127.0.0.1:"), "address " + row);
-        Check.equal(row.subList(3, 5), List.of("JAVA", "V5_5_0"), "language and version");
+        Check.equal(row.subList(3, 5), List.of("JAVA", "V5_5_1"), "language and version");
         tool.expect(List.of("producer group (" + group + ") instance : clientId="), "producer",
             "-b", c.env.broker());
     }
