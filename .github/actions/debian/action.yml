@@ -11,10 +11,10 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
-    - uses: actions/cache@v4
+    - uses: actions/cache@v6
       with:
         path: ${{ runner.temp }}/cache
         key: ${{ github.job }}-${{ github.sha }}
@@ -40,7 +40,7 @@ runs:
         sudo chown -R "$(id -u)" . "$RUNNER_TEMP/cache"
         exit "$status"
     - if: failure()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: test-logs-${{ github.job }}
         path: build/test-logs
