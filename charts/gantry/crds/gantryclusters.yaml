@@ -103,7 +103,6 @@ spec:
                         initAuthenticationUser: {x-kubernetes-preserve-unknown-fields: true}
                         innerClientAuthenticationCredentials: {x-kubernetes-preserve-unknown-fields: true}
                         unsignedBrokerHosts: {x-kubernetes-preserve-unknown-fields: true}
-                        shards: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *$', minimum: 0, maximum: 256}
                         logLevel: {type: string, enum: [trace, debug, info, warn, error, 'off']}
                         logFormat: {type: string, enum: [text, json]}
                         scanNotActiveBrokerInterval: {x-kubernetes-int-or-string: true, pattern: '^ *[+-]?[0-9]+ *([Mm]?[Ss]|[MmHhDd])? *$', minimum: 1}
