@@ -12,6 +12,7 @@
 #include "broker/frontend/grpc/service.h"
 #include "broker/frontend/grpc/settings.h"
 #include "broker/messaging/client/client_manager.h"
+#include "broker/messaging/queue/named_queue.h"
 #include "protocol/group_order.h"
 #include "runtime/process_limits.h"
 
@@ -24,15 +25,6 @@ constexpr std::size_t kSessionBytes = 2048, kTopicBytes = 512, kTagBytes = 256;
 constexpr std::chrono::seconds kSweepPeriod{10};
 constexpr std::chrono::milliseconds kAnnouncePause{10};
 constexpr std::size_t kLookupsMax = 4096;
-
-// Also true if this request is about to make the group ordered.
-bool needs_order(const state::Proposals& tables, const wire::ReceiveRequest& request) {
-  const auto* const group = tables.find_group(request.group().name());
-  if (group == nullptr) return false;
-  const auto* const topic = tables.find_topic(request.queue().topic().name());
-  return group->consume_message_orderly || (protocol::order_follows_topics(*group) &&
-                                            topic != nullptr && topic->message_type() == "FIFO");
-}
 constexpr std::size_t kAnnouncedAtOnce = 100;
 constexpr std::size_t kLeftMax = 4096;
 // A client that has been silent for this long counts as gone. Most clients send a heartbeat every
@@ -42,6 +34,16 @@ constexpr std::int64_t kSilentMaxMs = 75'000;
 std::unexpected<Problem> no_capacity() {
   return std::unexpected(
       Problem{wire::TOO_MANY_REQUESTS, "the broker's memory budget for gRPC clients is exhausted"});
+}
+
+// Also true if this request is about to make the group ordered.
+bool needs_order(const MessagingContext& context, const wire::ReceiveRequest& request) {
+  const auto* const group = context.storage.proposals().find_group(request.group().name());
+  if (group == nullptr) return false;
+  if (group->consume_message_orderly) return true;
+  if (!protocol::order_follows_topics(*group)) return false;
+  const auto queue = resolve_queue(context, request.queue().topic().name());
+  return queue && queue->config.message_type() == "FIFO";
 }
 
 std::size_t memory_of(const Caller& caller, const wire::Settings& settings) {
@@ -179,7 +181,7 @@ void Clients::note_consumes(Call& call, wire::ReceiveRequest& request) {
     return one.topic().name() == request.queue().topic().name();
   };
   if (known.group().name() != request.group().name()) return;
-  if (session->is_concurrent && needs_order(service_.context.storage.proposals(), request)) {
+  if (session->is_concurrent && needs_order(service_.context, request)) {
     request.set_batch_size(1);
     call.request = request.SerializeAsString();
   }
