@@ -283,6 +283,8 @@ class AsioListener final : public Listener {
           continue;
         }
       }
+      if (!had_head && client.held_bytes - pending.size() > kHeadBytesMax)
+        error = beast::error::header_limit;
       if (error == beast::error::header_limit) co_return service_.refuse(431, "head too large");
       if (error == beast::error::body_limit) co_return service_.refuse(413, "body too large");
       if (error) co_return service_.refuse(400, "not an HTTP/1 request: " + error.message());

@@ -345,7 +345,7 @@ def http(context):
     with Innocent(produce_and_consume(broker)):
         assert http_answer(broker, b"PUT /v1/maintenance HTTP/1.1\r\nContent-Length: 1048577\r\n\r\n") == 413
         assert http_answer(broker, b"GET /livez HTTP/1.1\r\n" + b"A: b\r\n" * 3000 + b"\r\n") == 431
-        assert http_answer(broker, b"GET /v1/node HTTP/1.1\r\nA: " + b"b" * 9000 + b"\r\n\r\n") == 400
+        assert http_answer(broker, b"GET /v1/node HTTP/1.1\r\nA: " + b"b" * 17000 + b"\r\n\r\n") == 431
         before = files(broker)
         slow = []
         for _ in range(500):

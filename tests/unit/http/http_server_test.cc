@@ -216,7 +216,7 @@ TEST_F(HttpServerTest, refuses_other_odd_requests) {
               StartsWith("HTTP/1.1 415 "));
   EXPECT_THAT(post("A: " + std::string(17'000, 'b') + "\r\n", ""), StartsWith("HTTP/1.1 431 "));
   std::string many;
-  while (many.size() < 50'000) many += "A: b\r\n";
+  while (many.size() < 17'000) many += "A: b\r\n";
   EXPECT_THAT(post(many, ""), StartsWith("HTTP/1.1 431 "));
   EXPECT_THAT(post("Transfer-Encoding: gzip\r\n", ""), StartsWith("HTTP/1.1 501 "));
   for (const char* length : {"x", "-1", "99999999999999999999"}) {
