@@ -244,9 +244,8 @@ def ignored_properties(context):
         assert remoting.decode_records(pull(client, TOPIC, 0, 0).body)[0]["properties"]["traceparent"] == "1"
         for value, cause in (("*", "UNIQ_KEY"), ("a;tags", "TAGS"), ("a,b", "semicolons")):
             assert cause in client.call(17, {**topic_ext(TOPIC), "attributes": f"+dedup.ignore={value}"}).remark
-    first = send(broker, UNIQ_KEY="before", span="1")
     create(broker, attributes="+dedup.ignore=span")
-    assert send(broker, UNIQ_KEY="before", span="1") == first
+    assert send(broker, UNIQ_KEY="changed", span="1") == send(broker, UNIQ_KEY="changed", span="2")
     broker.stop()
     assert "dedup" not in (broker.store / "config/topics.json").read_text()
 

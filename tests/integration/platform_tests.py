@@ -159,6 +159,8 @@ def process_1(context):
 
 @test("platform.timed-waits-ignore-the-wall-clock")
 def monotonic_waits(_):
-    """The sidecar waits only on the standard library's condition variables, which fall back to the wall clock silently."""
-    imports = subprocess.check_output(["nm", "--dynamic", "--undefined-only", BINARIES / "gantry-sidecar"], text=True)
-    assert "pthread_cond_clockwait" in imports and "pthread_cond_timedwait" not in imports, imports
+    """The standard library's condition variables can fall back to the wall clock silently. Asio's choose their clock."""
+    code = subprocess.check_output(["objdump", "--disassemble", "--demangle", BINARIES / "gantry-sidecar"], text=True)
+    assert "<pthread_cond_clockwait" in code
+    callers = [text.partition("\n")[0] for text in code.split("\n\n") if "<pthread_cond_timedwait" in text.partition("\n")[2]]
+    assert all("boost::asio::" in name or "plt" in name for name in callers), callers
