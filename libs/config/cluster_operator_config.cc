@@ -47,7 +47,7 @@ constexpr auto kRows = std::to_array<Binding<ClusterOperatorConfig>>({
                                              .description = "Directory of the chart `gantry`.",
                                              .gantry_only = true}),
     row<&ClusterOperatorConfig::helm_path>(
-        {.key = "helmPath", .description = "The Helm 3 program.", .gantry_only = true}),
+        {.key = "helmPath", .description = "The Helm 4 program.", .gantry_only = true}),
     row<&ClusterOperatorConfig::work_path>({.key = "workPath",
                                             .description = "Directory for Helm's temporary files.",
                                             .gantry_only = true}),

@@ -1,5 +1,5 @@
 {{- $scaled := list }}
-{{- if semverCompare ">=4.0.0-0" .Capabilities.HelmVersion.Version }}
+{{- if and (not .Values.managedBy) (semverCompare ">=4.0.0-0" .Capabilities.HelmVersion.Version) }}
 {{- range $kind := list "StatefulSet" "Deployment" }}
 {{- range $workload := default list (lookup "apps/v1" $kind $.Release.Namespace "").items }}
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $workload) $.Release.Name }}

@@ -11,7 +11,7 @@ from warm_up import warm_up
 
 GROUPS = itertools.count()
 SYNC_FLUSH = "flushDiskType=SYNC_FLUSH"
-HEADER = ("| case | unit | Gantry | Apache RocketMQ 5.5.0 | limit | × Apache | of limit |", "|---|---|---:|---:|---:|---:|---:|")
+HEADER = ("| case | unit | Gantry | Apache RocketMQ 5.5.1 | limit | × Apache | of limit |", "|---|---|---:|---:|---:|---:|---:|")
 
 
 class Case(NamedTuple):

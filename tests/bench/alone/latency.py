@@ -45,7 +45,7 @@ def measure(options):
     lines = ["## End-to-end latency", "",
              f"Latency in µs at {RATE:,} messages/s, with the other broker stopped. *Wake-up delay* is the scheduling delay of a "
              "sleeping thread during Gantry's run.", "",
-             "| percentile | Gantry | Apache RocketMQ 5.5.0 | × Apache | wake-up delay |", "|---|---:|---:|---:|---:|"]
+             "| percentile | Gantry | Apache RocketMQ 5.5.1 | × Apache | wake-up delay |", "|---|---:|---:|---:|---:|"]
     for percentile in PERCENTILES:
         ours, peer, late = (statistics.median(one[percentile] for one in rounds[who]) for who in (Gantry.name, Apache.name, "late"))
         lines.append(f"| {percentile} | {ours:,.0f} | {peer:,.0f} | {peer / max(ours, 1):.2f} | {late:,.0f} |")

@@ -42,7 +42,7 @@ def _row(beside, ours, peers):
 def measure(options):
     lines = ["## Latency with many clients", "",
              f"The p99 latency in µs of one producer at {RATE} messages/s (Gantry with `shards=3`):", "",
-             "| other load | Gantry | Apache RocketMQ 5.5.0 | × Apache |", "|---|---:|---:|---:|"]
+             "| other load | Gantry | Apache RocketMQ 5.5.1 | × Apache |", "|---|---:|---:|---:|"]
     with started(Apache, lambda work: Gantry(work, "shards=3")) as servers:
         for server in servers:
             for topic in ("Quiet", "Busy"):

@@ -52,7 +52,7 @@ def measure(options):
             _produce(server, int(gb * 1e9) // MESSAGE_BYTES)
         rows[f"{gb:g} GB of 1 KB messages, after `kill -9`"] = _in_turns(_after_kill, servers, options.rounds)
     lines = ["## Start-up time", "", "From exec until the NameServer has the broker's route and the broker responds, in ms:", "",
-             "| store | Gantry | Apache RocketMQ 5.5.0 | × Apache |", "|---|---:|---:|---:|"]
+             "| store | Gantry | Apache RocketMQ 5.5.1 | × Apache |", "|---|---:|---:|---:|"]
     for store, ms in rows.items():
         ours, peer = ms[Gantry.name], ms[Apache.name]
         lines.append(f"| {store} | {ours:,.0f} | {peer:,.0f} | {peer / ours:.2f} |")

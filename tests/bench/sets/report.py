@@ -13,7 +13,7 @@ def table(commit, figures, sync_us, options):
     rows = [[title, f"{of[256]['msgs_per_s']:,.0f}", f"{of[1]['p50_us']:,.0f}"] for title, of in figures.items()]
     return "\n\n".join((
         "# Broker set benchmarks",
-        "Gantry is compared with Apache RocketMQ 5.5.0 in DLedger mode. The [benchmarks](benchmarks.md) begin with the cost of application traffic "
+        "Gantry is compared with Apache RocketMQ 5.5.1 in DLedger mode. The [benchmarks](benchmarks.md) begin with the cost of application traffic "
         "on a set as the chart configures it, and also cover a single broker.",
         f"All figures come from one run of `./dev bench sets` at {commit}. {machine.describe()}.",
         "Three members, the NameServer and the clients share the CPUs and the disk. That slows three JVMs most, so the "
