@@ -3,13 +3,13 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <bit>
-#include <boost/algorithm/string/classification.hpp>
-#include <boost/algorithm/string/split.hpp>
 #include <boost/locale/encoding_utf.hpp>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <ranges>
 #include <system_error>
 
 #include "base/ascii.h"
@@ -57,8 +57,9 @@ Result<std::string> read_text(const std::string& path, std::size_t bytes_max) {
 }
 
 std::vector<std::string> split_lines(std::string_view text) {
-  std::vector<std::string> lines;
-  boost::split(lines, text, boost::is_any_of("\r\n"));
+  std::string unix_text(text);
+  std::ranges::replace(unix_text, '\r', '\n');
+  auto lines = std::views::split(unix_text, '\n') | std::ranges::to<std::vector<std::string>>();
   std::erase_if(lines, [](const std::string& line) { return trim(line).empty(); });
   return lines;
 }
