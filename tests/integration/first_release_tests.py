@@ -62,7 +62,7 @@ def joined_later(context):
     add_members(group)
     group.converge()
     for member in group.members:
-        member.kill()
+        member.stop()  # after a kill, the election would wait for all three
         member.binaries = BINARIES
     first, *late = group.members
     for member in late:  # neither has ever had a message of those queues

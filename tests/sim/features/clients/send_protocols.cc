@@ -81,7 +81,9 @@ Command end_command(const std::string& group, const std::string& id, std::option
       .with("producerGroup", group)
       .with("msgId", id)
       .with("transactionId", id)
-      .with("commitOrRollback", !commits ? 0 : *commits ? 8 : 12);
+      .with("commitOrRollback", !commits   ? 0
+                                : *commits ? 8
+                                           : 12);
 }
 
 wire::SendRequest send_call(const Send& send) {
