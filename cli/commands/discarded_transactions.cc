@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/discarded_transactions.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -10,7 +12,7 @@
 #include "protocol/request_fields.h"
 #include "protocol/request_headers.h"
 #include "state/system_topics.h"
-#include "storage/transaction_records.h"
+#include "storage/discarded_place.h"
 
 namespace gantry::cli {
 namespace {
@@ -20,7 +22,8 @@ Result<std::vector<std::int64_t>> settled_among(const client::Broker& leader,
                                                 const std::vector<client::Message>& messages) {
   std::string places;
   for (const client::Message& one : messages) {
-    if (first_half_of(one)) places.append(one.property(storage::kFirstHalfProperty)).append(",");
+    const state::HalfPlace first = first_half_of(one);
+    places += fmt::format("{} {},", first.position.v, first.queue_offset.v);
   }
   if (places.empty()) return std::vector<std::int64_t>();
   const auto list = GANTRY_TRY(
@@ -30,8 +33,10 @@ Result<std::vector<std::int64_t>> settled_among(const client::Broker& leader,
 
 }  // namespace
 
-std::optional<state::HalfPlace> first_half_of(const client::Message& discarded) {
-  return storage::parse_half_place(discarded.property(storage::kFirstHalfProperty));
+state::HalfPlace first_half_of(const client::Message& discarded) {
+  return storage::place_of_discarded(discarded.property(storage::kFirstHalfProperty),
+                                     LogPosition(discarded.position),
+                                     QueueOffset(discarded.queue_offset));
 }
 
 Result<DiscardedTransactions> read_discarded(client::Broker leader, const std::string& broker_set,
@@ -52,8 +57,7 @@ Result<DiscardedTransactions> read_discarded(client::Broker leader, const std::s
     next = pulled.answer.next_offset;
     left_out.insert_range(GANTRY_TRY(settled_among(leader, pulled.messages)));
     for (client::Message& one : pulled.messages) {
-      const auto first = first_half_of(one);
-      if (first && !left_out.insert(first->queue_offset.v).second) continue;
+      if (!left_out.insert(first_half_of(one).queue_offset.v).second) continue;
       std::string().swap(one.body);
       found.messages.push_back(std::move(one));
     }
@@ -76,10 +80,12 @@ Result<void> roll_back_transaction(client::Broker broker, std::string_view produ
 }
 
 Result<void> reopen_transaction(client::Broker broker, const client::Message& discarded) {
-  GANTRY_TRY(broker.ask(protocol::make_request(
-      protocol::RequestCode::kResumeCheckHalfMessage,
-      protocol::ResumeTransactionHeader{discarded.property(protocol::property::kRealTopic),
-                                        discarded.offset_message_id})));
+  GANTRY_TRY(
+      broker.ask(protocol::make_request(protocol::RequestCode::kResumeCheckHalfMessage,
+                                        protocol::ResumeTransactionHeader{
+                                            discarded.property(protocol::property::kRealTopic),
+                                            discarded.offset_message_id})
+                     .with("once", "true")));
   return {};
 }
 

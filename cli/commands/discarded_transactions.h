@@ -24,8 +24,8 @@ struct DiscardedTransactions {
 // Examines the newest `read_max` messages.
 Result<DiscardedTransactions> read_discarded(client::Broker leader, const std::string& broker_set,
                                              std::int64_t read_max = INT64_MAX);
-// Returns nullopt if Apache RocketMQ or a set below feature level 20 has discarded the message.
-std::optional<state::HalfPlace> first_half_of(const client::Message& discarded);
+// See storage::place_of_discarded().
+state::HalfPlace first_half_of(const client::Message& discarded);
 
 Result<void> reopen_transaction(client::Broker broker, const client::Message& discarded);
 // `position` and `offset` are those of a half message.

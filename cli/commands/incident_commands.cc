@@ -130,10 +130,9 @@ std::expected<TransactionRows, Failure> find_discarded_transactions(Context& con
           .id = std::string(one.id()),
           .stored_ms = one.first_stored_ms(),
           .checks = leading_number<std::int32_t>(one.property(property::kTransactionCheckTimes))};
-      if (const auto first = first_half_of(one)) {
-        listed.position = first->position.v;
-        listed.offset = first->queue_offset.v;
-      }
+      const state::HalfPlace first = first_half_of(one);
+      listed.position = first.position.v;
+      listed.offset = first.queue_offset.v;
       if (topic.empty() || listed.topic == topic)
         found.rows.push_back({node, std::move(listed), std::move(one)});
     }

@@ -99,6 +99,28 @@ def commands(context):
     assert clinic.findings() == {}
 
 
+@test("transaction.one-discarded-before-the-upgrade-is-published-once")
+def discarded_earlier(context):
+    clinic = Clinic(context, *CHECK_ONCE, "maxFeatureLevel=19")
+    clinic.topic("orders")
+    with Producer(clinic.broker.address) as producer:
+        wanted, _ = producer.half("orders", 0, "wanted"), producer.half("orders", 0, "unwanted")
+        producer.let_discard(clinic.broker, 2)
+    assert "gantry cluster finalize" in clinic.run("transaction", "reopen", "--topic", "orders", status=1).stderr
+    clinic.run("cluster", "finalize", "--yes")
+    clinic.run("transaction", "rollback", "KEY-unwanted", "--yes")
+    assert clinic.json("transaction", "reopen", "--topic", "orders") == {"transactions": ["KEY-wanted"]}
+    with Producer(clinic.broker.address) as producer:
+        assert producer.end(producer.asked()[0], COMMIT, from_check=True).code == 0
+    clinic.run("transaction", "reopen", "--topic", "orders", status=3)
+    assert clinic.findings() == {}
+    clinic.broker.stop()
+    clinic.broker.start()
+    until("the route", lambda: clinic.run("transaction", "list", "--discarded", status=None).returncode == 0)
+    assert clinic.json("transaction", "list", "--discarded")["transactions"] == []
+    assert published(clinic.broker, "orders") == [wanted.body]
+
+
 @test("transaction.the-right-to-end-follows-the-half-message")
 def rights(context):
     clinic = Clinic(context, NO_CHECKS, secured=True)

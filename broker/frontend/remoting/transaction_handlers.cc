@@ -5,12 +5,14 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii.h"
 #include "broker/frontend/auth/access_control.h"
 #include "broker/frontend/remoting/answers.h"
 #include "broker/frontend/remoting/requests.h"
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/message_id.h"
 #include "protocol/record.h"
+#include "state/level_errors.h"
 
 namespace gantry::broker {
 namespace {
@@ -52,6 +54,13 @@ void on_resume(RemotingContext& context, Exchange& exchange,
   if (!id) {
     return exchange.reply(ResponseCode::kSystemError, Cause::kMalformedRequest,
                           fmt::format("msgId {} is not an offset message id", header.message_id));
+  }
+  // `gantry transaction reopen` promises that a repeat publishes nothing twice. mqadmin does not.
+  const std::int32_t level = context.storage.state().feature_level();
+  if (level < state::kSafeDefaultsLevel && is_true(exchange.request().ext.get("once"))) {
+    return exchange.reply(
+        ResponseCode::kSystemError, Cause::kOldMember,
+        state::level_too_low("reopening a transaction", state::kSafeDefaultsLevel, level));
   }
   context.messaging.transactions.resume(id->position, context.access.topic_check(exchange),
                                         reply_later(exchange));

@@ -8,7 +8,7 @@
 #include "broker/messaging/transaction/transactions.h"
 #include "protocol/properties.h"
 #include "state/system_topics.h"
-#include "storage/transaction_records.h"
+#include "storage/discarded_place.h"
 
 namespace gantry::broker {
 namespace {
@@ -22,7 +22,14 @@ Verdict store_half(const state::StateMachine& state, MessageAppender& appender,
                   fmt::format("the message at {} is in topic {}, not in {}", record.position.v,
                               record.topic, state::kTransCheckMaxTimeTopic));
   }
-  const auto first = storage::first_half_in(record.properties);
+  std::optional<state::HalfPlace> first;
+  if (state.feature_level() >= state::kSafeDefaultsLevel) {
+    const state::HalfPlace place = storage::place_of_discarded(
+        protocol::find_property(record.properties, storage::kFirstHalfProperty).value_or(""),
+        record.position, record.queue_offset);
+    // It stays unknown if the properties have no room for it.
+    first = storage::first_half_in(storage::with_first_half(record.properties, place));
+  }
   if (first && !state.may_reopen(*first)) {
     return refuse(ResponseCode::kSystemError, Cause::kNoTransaction,
                   "the transaction was reopened or has ended since it was discarded");
