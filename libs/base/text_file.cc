@@ -23,7 +23,8 @@ Result<std::string> decode_text(std::string_view bytes) {
                  "the text is neither UTF-8 nor UTF-16 with a byte order mark; save it as UTF-8");
   std::string text(bytes);
   if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
-    if (bytes.size() % 2 != 0) return unreadable;
+    // `echo >>` appends single bytes, which would pass for Chinese and hide their keys.
+    if (bytes.size() % 2 != 0 || (bytes[0] == '\xFF' && bytes.back() == '\n')) return unreadable;
     std::u16string units(bytes.size() / 2, 0);
     std::memcpy(units.data(), bytes.data(), bytes.size());
     if (units.front() != u'\uFEFF') {

@@ -34,6 +34,7 @@ TEST(TextFile, IncompleteUtf16AndUtf32AreRefused) {
 TEST(TextFile, Utf16WithoutAMarkIsRefusedWithTheRemedy) {
   EXPECT_TRUE(decode_text("a\0=\0b\0"s).error().message.contains("save it as UTF-8"));
   EXPECT_FALSE(decode_text("\xFF\xFE\x3D\xD8"s)) << "half a surrogate pair";
+  EXPECT_FALSE(decode_text("\xFF\xFE"s + "a\0\n\0"s + "b=c\n")) << "appended by a shell";
 }
 
 TEST(TextFile, ErrorsNameThePathAndTheCause) {
