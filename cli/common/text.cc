@@ -26,16 +26,18 @@ std::optional<std::int64_t> parse_calendar_time(std::string text) {
   using namespace std::chrono;
   // mqadmin writes 2024-05-01#10:00:00:000.
   if (text.size() > 10 && (text[10] == 'T' || text[10] == '#')) text[10] = ' ';
-  if (text.size() > 19 && text[19] == ':') text[19] = '.';
+  if (text.size() > 19 && text[16] == ':' && text[19] == ':') text[19] = '.';
   if (text.ends_with('Z') || text.ends_with('z')) text.replace(text.size() - 1, 1, "+00");
   for (const std::string time : {"%F %T", "%F %R", "%F"}) {
+    if (time.contains(' ') != text.contains(' ')) continue;  // a format's space may match nothing
     for (const std::string zone : {"", "%z", "%Ez"}) {
       std::istringstream in(text);
       local_time<milliseconds> written;
       minutes east{};
       if (!(in >> parse(time + zone, written, east)) || in.peek() != EOF) continue;
       const std::int64_t ms = written.time_since_epoch().count();
-      if (ms < 0 || abs(east) > hours(14)) return std::nullopt;
+      const bool has_bad_minutes = !zone.empty() && text[text.size() - 2] > '5';
+      if (ms < 0 || abs(east) > hours(14) || has_bad_minutes) return std::nullopt;
       if (!zone.empty()) return std::max<std::int64_t>(0, ms - milliseconds(east).count());
       // Unlike current_zone(), the C library obeys TZ.
       std::tm parts = fmt::gmtime(ms / 1000);

@@ -137,6 +137,11 @@ TEST_F(TimeTest, ZMeansUtc) {
   EXPECT_EQ(parse_time("2024-02-29T12:00:00Z", 0).value(), 1'709'208'000'000);
 }
 
+TEST_F(TimeTest, AnOffsetMayFollowAnyPart) {
+  EXPECT_EQ(parse_time("1970-01-01 10:00+08:00", 0).value(), 2 * 3'600'000);
+  EXPECT_EQ(parse_time("1970-01-01-05:00", 0).value(), 5 * 3'600'000);
+}
+
 TEST_F(TimeTest, RelativeAndAbsolute) {
   EXPECT_EQ(parse_time("now", 5000).value(), 5000);
   EXPECT_EQ(parse_time("2s ago", 5000).value(), 3000);
@@ -156,7 +161,8 @@ TEST_F(TimeTest, NumbersWithSeveralReadingsOrNoneAreRefused) {
   for (const auto* bad :
        {"20231115", "2023111500", "202311150013", "17000000000", "1700000000000000",
         "1700000000000000000", "20231315001320", "-1700000000", "0000000001", "0023-11-15",
-        "99999d ago", "2023-11-15T06:13:20+8", "2023-11-15T06:13:20+15:00"}) {
+        "99999d ago", "2023-11-15T06:13:20+8", "2023-11-15T06:13:20+15:00",
+        "2023-11-15T06:13:20+08:75"}) {
     EXPECT_FALSE(parse_time(bad, 1'700'000'000'000)) << bad;
   }
 }
